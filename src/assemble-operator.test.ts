@@ -49,19 +49,20 @@ async function runIn(
   const asked = new Set<string>();
   let onConnected: (namespace: string) => void = () => {};
   const operator = assembleOperator({
-    ...{
-      kube: noting(kube, asked),
-      clock,
-      log: silentLogger,
-      random: () => 0.5,
-      randomBytes: dependencies.random,
-    },
+    kube: noting(kube, asked),
+    clock,
+    log: silentLogger,
+    random: () => 0.5,
+    randomBytes: dependencies.random,
     connect: (_reader, triggerNamespace) => {
       onConnected = triggerNamespace;
       return ceph;
     },
     metrics: createRuntimeMetrics(new Registry()),
-    ...{ namespace, watchNamespace: namespace, cephPatienceMs: 300, deviceIntervalMs: 0 },
+    namespace,
+    watchNamespace: namespace,
+    cephPatienceMs: 300,
+    deviceIntervalMs: 0,
   });
   const stop = new AbortController();
   const running = operator.manager.run(stop.signal);
@@ -95,11 +96,9 @@ async function twoNamespaces(): Promise<TestWorld> {
   });
   for (const namespace of ["rook-ceph", "other"])
     await world.kube.create(CephClient, {
-      ...{
-        apiVersion: "ceph.rook.io/v1",
-        kind: "CephClient",
-        metadata: { namespace, name: "app" },
-      },
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephClient",
+      metadata: { namespace, name: "app" },
       spec: { caps: { mon: "allow r" } },
     });
   return world;

@@ -33,24 +33,18 @@ const commandsOf = (program: string) =>
  */
 const unrecorded = new RegExp(
   `^(?:${[
-    ...[
-      "daemon \\S+ ops",
-      "pg PG (?:query|list_unfound)",
-      "tell mds\\.\\S+ (?:damage ls|dump tree|scrub start \\S+ \\S+)",
-    ],
-    ...[
-      "balancer status",
-      "crash (?:archive-all|info \\S+|ls-new)",
-      "device (?:info \\S+|ls)",
-      "rbd task list",
-      "time-sync-status",
-    ],
-    ...[
-      "balancer on",
-      "device ls-lights",
-      "telemetry off",
-      "tell NAME (?:compact|objecter_requests|ops|status)",
-    ],
+    "daemon \\S+ ops",
+    "pg PG (?:query|list_unfound)",
+    "tell mds\\.\\S+ (?:damage ls|dump tree|scrub start \\S+ \\S+)",
+    "balancer status",
+    "crash (?:archive-all|info \\S+|ls-new)",
+    "device (?:info \\S+|ls)",
+    "rbd task list",
+    "time-sync-status",
+    "balancer on",
+    "device ls-lights",
+    "telemetry off",
+    "tell NAME (?:compact|objecter_requests|ops|status)",
   ].join("|")})$`,
 );
 

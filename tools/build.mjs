@@ -71,7 +71,8 @@ async function licenseOf(folder) {
 function commitOfSources() {
   const read = (...path) => (statSync(resolve(...path), { throwIfNoEntry: false })?.isFile() ? readFileSync(resolve(...path), "utf8").trim() : "");
   const own = /^gitdir: (.*)/.exec(read(".git"))?.[1] ?? ".git";
-  const [head, shared] = [read(own, "HEAD"), resolve(own, read(own, "commondir"))];
+  const head = read(own, "HEAD");
+  const shared = resolve(own, read(own, "commondir"));
   const branch = /^ref: (.*)/.exec(head)?.[1];
   const packed = read(shared, "packed-refs").split("\n").find((line) => line.endsWith(` ${branch}`));
   const found = branch === undefined ? head : read(shared, branch) || packed;
@@ -93,11 +94,15 @@ async function buildSingleProgram(folder) {
   await bundle(folder, {
     ...command,
     // such a program runs one script in CommonJS; the code of a command still runs only when it is asked for
-    ...{ format: "cjs", splitting: false, outExtension: { ".js": ".cjs" }, supported: { "dynamic-import": false } },
+    format: "cjs",
+    splitting: false,
+    outExtension: { ".js": ".cjs" },
+    supported: { "dynamic-import": false },
     define: { ...command.define, JACKDAW_SINGLE: "true", "import.meta.url": "process.execPath" },
   });
   const inFolder = (program, ...args) => execFileSync(program, args, { cwd: folder, stdio: ["ignore", "inherit", "pipe"] });
-  const [program, isMac] = [`${folder}/jackdaw`, process.platform === "darwin"];
+  const program = `${folder}/jackdaw`;
+  const isMac = process.platform === "darwin";
   await writeFile(`${folder}/main.json`, JSON.stringify({ main: "main.cjs", output: "main.blob", disableExperimentalSEAWarning: true }));
   inFolder(process.execPath, "--experimental-sea-config", "main.json");
   await copyFile(process.execPath, program);

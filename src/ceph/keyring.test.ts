@@ -34,12 +34,10 @@ describe("keyrings", () => {
     ];
 
     expect(renderKeyring(odd).split(/\n\t?/)).toEqual([
-      ...[
-        String.raw`[client.a\#1]`,
-        "key = AgA=",
-        String.raw`caps mds = "allow r\; allow rw path=\"/a\\b\""`,
-        "",
-      ],
+      String.raw`[client.a\#1]`,
+      "key = AgA=",
+      String.raw`caps mds = "allow r\; allow rw path=\"/a\\b\""`,
+      "",
     ]);
     expect(parseKeyring(renderKeyring(odd))).toEqual(odd);
   });

@@ -19,15 +19,21 @@ const alsoDestructive: readonly string[] = [
  * while it is in use.
  */
 const restorable: readonly string[] = [
-  ...["config rm", "mgr module disable", "mon rm", "nfs grace remove", "nvme-gw delete"],
-  ...[
-    "osd crush rm",
-    "osd crush rm-device-class",
-    "osd crush rule rm",
-    "osd erasure-code-profile rm",
-  ],
-  ...["fs snap-schedule remove", "rbd mirror snapshot schedule remove"],
-  ...["rgw caps rm", "s3 lifecycle rm", "s3 notification rm", "s3 policy rm"],
+  "config rm",
+  "mgr module disable",
+  "mon rm",
+  "nfs grace remove",
+  "nvme-gw delete",
+  "osd crush rm",
+  "osd crush rm-device-class",
+  "osd crush rule rm",
+  "osd erasure-code-profile rm",
+  "fs snap-schedule remove",
+  "rbd mirror snapshot schedule remove",
+  "rgw caps rm",
+  "s3 lifecycle rm",
+  "s3 notification rm",
+  "s3 policy rm",
 ];
 
 /**

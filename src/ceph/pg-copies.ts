@@ -11,8 +11,18 @@ export type Copies = "complete" | "missing" | "unknown";
  * `undersized` or `degraded`.
  */
 const withAllCopies: ReadonlySet<string> = new Set([
-  ...["active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait", "premerge"],
-  ...["remapped", "backfill_wait", "backfilling", "backfill_toofull", "forced_backfill"],
+  "active",
+  "clean",
+  "scrubbing",
+  "deep",
+  "snaptrim",
+  "snaptrim_wait",
+  "premerge",
+  "remapped",
+  "backfill_wait",
+  "backfilling",
+  "backfill_toofull",
+  "forced_backfill",
 ]);
 
 /** States that a PG passes within seconds, or has until the mgr hears of it. */

@@ -20,7 +20,8 @@ function setUp() {
     },
     close: () => Promise.resolve(),
   });
-  const [one, other] = [connection(), connection()];
+  const one = connection();
+  const other = connection();
   const nothing = () => Promise.resolve();
   const connector = shareAnswers(
     { connect: ({ fsid }) => (fsid === "one" ? one : other), release: nothing, close: nothing },
@@ -147,8 +148,10 @@ describe("callers that ask Ceph at the same time", () => {
 
   test("abort the command only when the last of them gives up", async () => {
     const { clock, sent, ask } = setUp();
-    const [one, other] = [new AbortController(), new AbortController()];
-    const [first, second] = [ask({ signal: one.signal }), ask({ signal: other.signal })];
+    const one = new AbortController();
+    const other = new AbortController();
+    const first = ask({ signal: one.signal });
+    const second = ask({ signal: other.signal });
     await clock.advance(0);
 
     one.abort();

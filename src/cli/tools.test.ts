@@ -53,7 +53,9 @@ describe("jackdaw tools", () => {
   ) {
     inPod = exec;
     const { flags, operands } = readFlags(commands.tools, args);
-    const [stdin, stdout, stderr] = [Readable.from(input), new PassThrough(), new PassThrough()];
+    const stdin = Readable.from(input);
+    const stdout = new PassThrough();
+    const stderr = new PassThrough();
     const code = await runTool(flags, operands, {
       env: { KUBECONFIG: join(folder, "config") },
       stdin,

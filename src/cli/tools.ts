@@ -59,14 +59,12 @@ export async function runTool(
     const reader = new AbortController();
     io.stdout.on("error", (error) => reader.abort(error));
     const session = createExecSessions(credentials)({
-      ...{
-        namespace,
-        pod,
-        container: "mon",
-        command: toolCommand(line),
-        input: hasInput ? "ending" : "open",
-        signal: reader.signal,
-      },
+      namespace,
+      pod,
+      container: "mon",
+      command: toolCommand(line),
+      input: hasInput ? "ending" : "open",
+      signal: reader.signal,
       onStdout: (chunk) => new Promise((written) => io.stdout.write(chunk, written)),
       onStderr: (chunk) => new Promise((written) => io.stderr.write(chunk, written)),
     });

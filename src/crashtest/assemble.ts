@@ -69,11 +69,9 @@ function install(kube: FakeKube, name: string, manager: ControllerManager): void
   const crds = new Map([...declared, ...manager.crds()].map((crd) => [crd.metadata.name, crd]));
   for (const [crdName, crd] of crds)
     if (!known.has(crdName)) store.create(CustomResourceDefinition, crd);
-  const [apiVersion, apiGroup, metadata] = [
-    ClusterRole.apiVersion,
-    "rbac.authorization.k8s.io",
-    { name },
-  ];
+  const apiVersion = ClusterRole.apiVersion;
+  const apiGroup = "rbac.authorization.k8s.io";
+  const metadata = { name };
   store.create(ClusterRole, {
     apiVersion,
     kind: ClusterRole.kind,

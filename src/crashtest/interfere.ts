@@ -35,7 +35,6 @@ export interface FaultInterference<Command> extends Interference<Command> {
 }
 
 /** The one fault of a plan: it comes at its place, once. */
-// oxlint-disable-next-line max-lines-per-function -- one fault, whose ways to come share whether it has come
 export function createInterference<Command>(
   world: FaultWorld<Command>,
 ): FaultInterference<Command> & Downtime {

@@ -45,13 +45,16 @@ export function pathOf(line: string): string {
  * paths.
  */
 export function changedLines(was: string, is: string): string[] {
-  const [before, after] = [was.split("\n"), is.split("\n")];
-  const [known, now] = [new Set(before), new Set(after)];
+  const before = was.split("\n");
+  const after = is.split("\n");
+  const known = new Set(before);
+  const now = new Set(after);
   return [
     ...before.filter((line) => !now.has(line)).map((line) => `- ${line}`),
     ...after.filter((line) => !known.has(line)).map((line) => `+ ${line}`),
   ].sort((a, b) => {
-    const [one, other] = [pathOf(a.slice(2)), pathOf(b.slice(2))];
+    const one = pathOf(a.slice(2));
+    const other = pathOf(b.slice(2));
     return one === other ? (a[0] === "-" ? -1 : 1) : one < other ? -1 : 1;
   });
 }

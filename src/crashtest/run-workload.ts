@@ -132,11 +132,9 @@ async function runPlan<Service>(
   testbed.journal.begin();
   observer.begin();
   await attempt("act", () => workload.act(world));
-  const [end, effects, counts] = [
-    observer.end(world.service),
-    observer.effects(),
-    testbed.journal.counts(),
-  ];
+  const end = observer.end(world.service);
+  const effects = observer.effects();
+  const counts = testbed.journal.counts();
   try {
     if ((await workload.check?.(world)) === false) problems.push("check() returned false");
   } catch (error) {
@@ -175,7 +173,8 @@ function differences(
   isOpen: (what: string) => boolean,
 ): string[] {
   const counted = [...new Set([...wanted.effects.keys(), ...effects.keys()])].flatMap((what) => {
-    const [should, is] = [wanted.effects.get(what) ?? 0, effects.get(what) ?? 0];
+    const should = wanted.effects.get(what) ?? 0;
+    const is = effects.get(what) ?? 0;
     return is === should || isOpen(what) ? [] : [`${what}: ${is} times instead of ${should}`];
   });
   return [

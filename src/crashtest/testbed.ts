@@ -113,7 +113,8 @@ export function createTestbed<Command>(options: TestbedOptions<AnyFault>): Creat
     serviceDueAt = () => undefined,
     serviceState = () => "",
   } = options;
-  const [userClock, faultClock] = [createTrackedClock(clock), createTrackedClock(clock)];
+  const userClock = createTrackedClock(clock);
+  const faultClock = createTrackedClock(clock);
   const journal = createJournal<Command>();
   const violations = new Set<string>();
   const violated = (violation: string): void => void violations.add(violation);

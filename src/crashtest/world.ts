@@ -62,7 +62,8 @@ export function createWorld<Service>(
   fault: AnyFault,
 ): PlanWorld<Service> {
   const clock = createVirtualClock();
-  const [simClock, began] = [createTrackedClock(clock), clock.now()];
+  const simClock = createTrackedClock(clock);
+  const began = clock.now();
   const store = createKubeStore({
     now: () => clock.now(),
     uid: createDetermined().uid,

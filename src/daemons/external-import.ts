@@ -123,10 +123,8 @@ export function monsOfMap(
     const addresses = addrvec.flatMap(({ type, addr }) =>
       parseMonHost(`${type === "v1" ? "v1" : "v2"}:${addr}`),
     );
-    const [older, msgr2] = [
-      addresses.find(({ v1 }) => v1 !== undefined),
-      addresses.find(({ v2 }) => v2 !== undefined),
-    ];
+    const older = addresses.find(({ v1 }) => v1 !== undefined);
+    const msgr2 = addresses.find(({ v2 }) => v2 !== undefined);
     const chosen = (prefersMsgr2 || older?.v1 !== msgr1Port ? msgr2 : undefined) ?? older;
     return chosen === undefined
       ? []

@@ -26,7 +26,8 @@ describe("work on a thousand daemons", () => {
   });
 
   test("has 32 requests in progress", async () => {
-    let [open, most] = [0, 0];
+    let open = 0;
+    let most = 0;
     await mapSomeAtOnce(items, async () => {
       most = Math.max(most, ++open);
       await nextTurn();

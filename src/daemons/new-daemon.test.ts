@@ -82,7 +82,8 @@ async function parrotWorld() {
   });
   /** Runs the step, and gives Kubernetes the time to start the Pods. */
   const ensure = async (spec: Spec = {}) => {
-    const [cluster, ceph] = [await world.cluster(), world.ceph.admin()];
+    const cluster = await world.cluster();
+    const ceph = world.ceph.admin();
     const seen = {
       ...dependencies,
       now: world.clock.now(),
@@ -161,7 +162,8 @@ describe("a new type of daemon, from one row, one builder and one call", () => {
     const { world, ensure, containers } = await parrotWorld();
     const images = async () => (await containers()).map((container) => container?.image);
     await ensure();
-    const [old, image] = ["quay.io/ceph/ceph:v20.2.4", "quay.io/ceph/ceph:v20.2.5"];
+    const old = "quay.io/ceph/ceph:v20.2.4";
+    const image = "quay.io/ceph/ceph:v20.2.5";
     await world.kube.mergePatch(
       CephCluster,
       { namespace, name: "rook-ceph" },

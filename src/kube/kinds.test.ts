@@ -38,7 +38,9 @@ test("the types have the names of the wire, which the API server keeps", async (
   // @ts-expect-error: the API server would drop this name, and allow all traffic
   const wrong = policy({ ingress: [{ _from: [{ podSelector: {} }] }] });
   const schema: CustomResourceDefinition["spec"]["versions"][number] = {
-    ...{ name: "v1", served: true, storage: true },
+    name: "v1",
+    served: true,
+    storage: true,
     schema: {
       openAPIV3Schema: {
         enum: ["a"],
@@ -79,7 +81,9 @@ test("the defaults in a StatefulSet's claims are no difference", async () => {
   const labels = { app: "db" };
   const template = { metadata: { labels }, spec: { containers: [{ name: "db", image: "db:1" }] } };
   const set = (claim: object): StatefulSet => ({
-    ...{ apiVersion: StatefulSet.apiVersion, kind: StatefulSet.kind, metadata },
+    apiVersion: StatefulSet.apiVersion,
+    kind: StatefulSet.kind,
+    metadata,
     spec: {
       selector: { matchLabels: labels },
       template,

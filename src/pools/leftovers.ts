@@ -27,8 +27,14 @@ const setByCeph: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 
 /** Settings that are pool flags. A new pool has none of them. */
 const flags: readonly string[] = [
-  ...["nodelete", "nopgchange", "nosizechange", "noscrub", "nodeep-scrub"],
-  ...["bulk", "eio", "write_fadvise_dontneed"],
+  "nodelete",
+  "nopgchange",
+  "nosizechange",
+  "noscrub",
+  "nodeep-scrub",
+  "bulk",
+  "eio",
+  "write_fadvise_dontneed",
 ];
 
 /**

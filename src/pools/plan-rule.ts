@@ -102,11 +102,10 @@ export function planRule(view: PoolView, pool: PoolDetail, wanted: WantedPool): 
   const places = placesToBe(wanted, is);
   if (samePlaces(is, places))
     return { type: "change", actions: removals(leftRules(view, wanted.name, rule.rule_id)) };
-  const [size, each] = [sizeOf(wanted.spec), copiesEachOf(places)];
-  const [needs, has] = [
-    Math.ceil(size / each),
-    countDomains(view.crush, places) + (places.firstClass === undefined ? 0 : 1),
-  ];
+  const size = sizeOf(wanted.spec);
+  const each = copiesEachOf(places);
+  const needs = Math.ceil(size / each);
+  const has = countDomains(view.crush, places) + (places.firstClass === undefined ? 0 : 1);
   const losesCopies = has * each < Math.min(size, countDomains(view.crush, is) * copiesEachOf(is));
   if (missingInCrush(view.crush, places, false) === undefined && losesCopies)
     return {

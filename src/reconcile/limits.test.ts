@@ -143,7 +143,8 @@ describe("a CephCluster", () => {
     const world = await settled({ network: { provider: "host" } });
     const templates = async () =>
       (await world.kube.list(Deployment, { namespace })).map(({ spec }) => spec?.template);
-    const [before, { metadata }] = [await templates(), await world.cluster()];
+    const before = await templates();
+    const { metadata } = await world.cluster();
     const cluster = many(12_000, (index) => `10.${index >> 8}.${index & 255}.0/24`);
 
     await world.kube.mergePatch(
@@ -177,7 +178,8 @@ describe("a namespace with many objects of a kind", () => {
     kind: "CephClient",
     metadata: { namespace, name: "a", finalizers },
   });
-  const [held, fresh] = [client(["cephclient.ceph.rook.io"]), client([])];
+  const held = client(["cephclient.ceph.rook.io"]);
+  const fresh = client([]);
   const refusal = (count: number, object: NamespacedObject) => {
     const list = () => Promise.resolve([...many(count, () => held), fresh, fresh]);
     return refusalByCount({ list } as unknown as KubeReader, CephClient, object);

@@ -45,10 +45,8 @@ export async function findGateway(
   const read = async (name: string | null | undefined) =>
     name ? kube.get(Secret, { namespace, name }) : undefined;
   const secret = await read(adminOpsSecretOf(store));
-  const [accessKey, secretKey] = [
-    secretText(secret, "accessKey")?.trim(),
-    secretText(secret, "secretKey")?.trim(),
-  ];
+  const accessKey = secretText(secret, "accessKey")?.trim();
+  const secretKey = secretText(secret, "secretKey")?.trim();
   if (accessKey === undefined || secretKey === undefined) {
     const who = `CephObjectStore ${namespace}/${nameOf(store)}`;
     const missing = `${who} is external, and needs the Secret ${adminOpsSecretOf(store)} with accessKey and secretKey in its namespace`;

@@ -111,7 +111,8 @@ export function withSharedPools(
   const present = new Map(zone.placement_pools.map(({ key, val }) => [key, val]));
   const wanted = placementsOf(zone.name, shared);
   // RGW does not start without this placement
-  const [builtIn, chosen] = [present.get(defaultPlacement), wanted.get(defaultPlacementOf(shared))];
+  const builtIn = present.get(defaultPlacement);
+  const chosen = wanted.get(defaultPlacementOf(shared));
   const isInUse =
     builtIn !== undefined &&
     existing.has(poolOf(builtIn.index_pool)) &&

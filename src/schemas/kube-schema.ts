@@ -69,7 +69,8 @@ export function kubeSchema<Name extends KubeTypeName>(
 
 /** The metadata of a template has no fields that the API server sets. */
 function metadataSchema(): z.ZodType {
-  const [text, texts] = [z.string(), z.record(z.string(), z.string())];
+  const text = z.string();
+  const texts = z.record(z.string(), z.string());
   return z
     .object({
       name: text,

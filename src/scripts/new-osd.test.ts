@@ -6,8 +6,11 @@ const withPython = hasPython ? describe : describe.skip; // without python3 the 
 
 /** A destroyed OSD in `osd tree`. */
 const place = (id: number, deviceClass: string, gib: number) => ({
-  ...{ id, name: `osd.${id}`, status: "destroyed" },
-  ...{ device_class: deviceClass, crush_weight: gib / 1024 },
+  id,
+  name: `osd.${id}`,
+  status: "destroyed",
+  device_class: deviceClass,
+  crush_weight: gib / 1024,
 });
 
 withPython("a hard disk of 512 GiB that takes the id of a destroyed OSD", () => {

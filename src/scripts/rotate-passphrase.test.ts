@@ -89,10 +89,8 @@ for secret.version in "12":
 });
 
 withPython("an entry in Vault is found", () => {
-  const [plain, versioned] = [
-    '"rook/" + name: {name: "right"}',
-    '"rook/data/" + name: {"data": {name: "right"}}',
-  ];
+  const plain = '"rook/" + name: {name: "right"}';
+  const versioned = '"rook/data/" + name: {"data": {name: "right"}}';
 
   test.each([
     ["with VAULT_BACKEND v2 in an engine of version 1", "2", "1", plain, "right False"],

@@ -87,7 +87,8 @@ export async function pauses(
   disturbances: Readonly<Record<string, Disturbance>>,
 ): Promise<Figures> {
   const client = await cephClient();
-  const [ceph, writers] = [observeCeph(client), await startWriters(client)];
+  const ceph = observeCeph(client);
+  const writers = await startWriters(client);
   const figures: Record<string, number> = {};
   try {
     for (const [title, disturb] of Object.entries(disturbances)) {

@@ -39,7 +39,8 @@ export async function bringUp(configure: (config: CephConfig) => CephConfig): Pr
   const cephConfig = configure(cluster.spec["cephConfig"] as CephConfig);
   await rest(5000); // so that the nodes' first syncs and the operator's start are not measured with it
   const usage = await usageOf(await operator.pod());
-  const [began, idle] = [Date.now(), usage.cpuSeconds()];
+  const began = Date.now();
+  const idle = usage.cpuSeconds();
   const since = (time: number) => (time - began) / 1000;
   // Rook waits for the mgr's module prometheus, which Debian's Ceph cannot always load
   await applyObjects({
@@ -98,7 +99,8 @@ export async function restart(): Promise<Figures> {
 /** What the operator uses in a minute in which nothing happens. */
 export async function atRest(): Promise<Figures> {
   const usage = await usageOf(await operator.pod());
-  const [from, before] = [Date.now(), usage.cpuSeconds()];
+  const from = Date.now();
+  const before = usage.cpuSeconds();
   const [, peak] = await withPeak(usage, () => rest(60_000));
   const requests = (await apiRequests({ user: operatorUser, from })).filter(
     ({ verb }) => verb !== "watch",

@@ -69,7 +69,8 @@ async function measure(
   const first = await order([`${round}-first`]);
   const began = performance.now();
   const child = spawn("sh", ["-c", `exec ${command}`], { stdio: "ignore" });
-  const [pid, ended] = [child.pid ?? 0, once(child, "exit")];
+  const pid = child.pid ?? 0;
+  const ended = once(child, "exit");
   try {
     await first(({ status }) => status !== undefined);
     const start = {
@@ -78,7 +79,8 @@ async function measure(
     };
     await first((curry) => isConditionTrue(curry, "Ready"));
     await setTimeout(1000);
-    const [one, before] = [{ ...start, "MB with 1": megabytes(pid) }, cpuSeconds(pid)];
+    const one = { ...start, "MB with 1": megabytes(pid) };
+    const before = cpuSeconds(pid);
     if (!isLong) return one;
     const rest = await order(Array.from({ length: many }, (_, index) => `${round}-${index}`));
     await rest((curry) => isConditionTrue(curry, "Ready"));

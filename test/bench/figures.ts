@@ -32,6 +32,7 @@ function withRange(values: readonly number[]): string {
   if (values.length === 0) return "";
   const text = (value: number) =>
     String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
-  const [least, most] = [text(Math.min(...values)), text(Math.max(...values))];
+  const least = text(Math.min(...values));
+  const most = text(Math.max(...values));
   return least === most ? least : `${text(medianOf(values))} (${least}–${most})`;
 }

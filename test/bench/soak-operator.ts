@@ -161,21 +161,17 @@ const client = () =>
     }),
   );
 const operator = assembleOperator({
-  ...{
-    kube: client(),
-    electionKube: client(),
-    identity: "soak",
-    clock,
-    log,
-    metrics,
-    namespace: "rook-ceph",
-  },
-  ...{
-    random: Math.random,
-    randomBytes: (count) => randomBytes(count),
-    cephPatienceMs: 10_000,
-    deviceIntervalMs: 1_800_000,
-  },
+  kube: client(),
+  electionKube: client(),
+  identity: "soak",
+  clock,
+  log,
+  metrics,
+  namespace: "rook-ceph",
+  random: Math.random,
+  randomBytes: (count) => randomBytes(count),
+  cephPatienceMs: 10_000,
+  deviceIntervalMs: 1_800_000,
   connect: (kube) =>
     withAwaitedCommands(
       shareAnswers(

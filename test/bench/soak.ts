@@ -29,7 +29,9 @@ if (!Number.isInteger(hours) || hours < 2) {
   );
   process.exit(2);
 }
-const [minute, stepMs, nodes] = [60_000, 5000, 4];
+const minute = 60_000;
+const stepMs = 5000;
+const nodes = 4;
 const mostGrowth = { heapMb: 5, dataMb: 1.5, privateMb: 15 };
 
 const clock = createVirtualClock(Date.now());
@@ -93,7 +95,8 @@ function change<T extends KubeObject>(
 
 /** A second CephCluster, and an application with a bucket. Their names are new in each hour. */
 async function addNamespaces(hour: number): Promise<string[]> {
-  const [tenant, apps] = [`tenant-${hour}`, `apps-${hour}`];
+  const tenant = `tenant-${hour}`;
+  const apps = `apps-${hour}`;
   makeCephNamespace(store, tenant);
   const spec = {
     cephVersion: { image: demoImages.new },

@@ -11,14 +11,12 @@ const image = "quay.io/ceph/ceph:v20.2.4";
 export const layout = { isEncrypted: true, metadataDevice: "nvme0n1", databaseMiB: 2048 } as const;
 
 export const deviceSet = deviceSetOf({
-  ...{
-    name: "set1",
-    count: 3,
-    encrypted: true,
-    portable: true,
-    tuneFastDeviceClass: true,
-    schedulerName: "storage",
-  },
+  name: "set1",
+  count: 3,
+  encrypted: true,
+  portable: true,
+  tuneFastDeviceClass: true,
+  schedulerName: "storage",
   placement: { tolerations: [{ key: "storage", operator: "Exists" }] },
   preparePlacement: { tolerations: [{ key: "preparing", operator: "Exists" }] },
   volumeClaimTemplates: [
@@ -32,13 +30,12 @@ if (first === undefined) throw new Error("the set has no template");
 export const dataTemplate = first;
 
 const connectionDetails = {
-  ...{
-    KMS_PROVIDER: "vault",
-    VAULT_ADDR: "https://vault.example:8200/",
-    VAULT_BACKEND_PATH: "rook/",
-    VAULT_CACERT: "vault-ca",
-  },
-  ...{ VAULT_AUTH_METHOD: "kubernetes", VAULT_AUTH_KUBERNETES_ROLE: "rook-ceph" },
+  KMS_PROVIDER: "vault",
+  VAULT_ADDR: "https://vault.example:8200/",
+  VAULT_BACKEND_PATH: "rook/",
+  VAULT_CACERT: "vault-ca",
+  VAULT_AUTH_METHOD: "kubernetes",
+  VAULT_AUTH_KUBERNETES_ROLE: "rook-ceph",
 };
 
 /** A cluster with that set, and with Vault. */
@@ -54,14 +51,12 @@ export const withSets = {
 const names = { data: "set1-data-0abcde", metadata: "set1-metadata-0fghij" };
 
 export const claimOsd: PlacedOsd = {
-  ...{
-    id: 0,
-    uuid: "99999999-8888-7777-6666-555555555555",
-    hostname: names.data,
-    device: "",
-    deviceClass: "ssd",
-    isEncrypted: true,
-  },
+  id: 0,
+  uuid: "99999999-8888-7777-6666-555555555555",
+  hostname: names.data,
+  device: "",
+  deviceClass: "ssd",
+  isEncrypted: true,
   crushLocation: `root=default host=${names.data} zone=a`,
   claims: {
     set: "set1",
@@ -73,16 +68,14 @@ export const claimOsd: PlacedOsd = {
 };
 
 export const claimRequest: ClaimJobInput = {
-  ...{
-    set: deviceSet,
-    index: 0,
-    names,
-    claimUid: "claim-uid",
-    image,
-    mkfsDefaults: {},
-    keyType: "aes256k",
-    reuse: [],
-  },
+  set: deviceSet,
+  index: 0,
+  names,
+  claimUid: "claim-uid",
+  image,
+  mkfsDefaults: {},
+  keyType: "aes256k",
+  reuse: [],
 };
 
 export const rotation = {

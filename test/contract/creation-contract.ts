@@ -34,7 +34,8 @@ export function creationContract({ configMap, deployment, key, subject }: Contra
         ...configMap({ name: "" }),
         metadata: { namespace, generateName: "many-" },
       });
-    const [one, two] = [await make(), await make()];
+    const one = await make();
+    const two = await make();
     expect(one.metadata.name).toMatch(/^many-.+/);
     expect(one.metadata.name).not.toBe(two.metadata.name);
   });

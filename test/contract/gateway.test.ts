@@ -20,7 +20,8 @@ describe.each(["18.2.7", "20.2.4"])("the simulated gateway of Ceph %s", (version
     keys: [{ user: "admin", access_key: "admin", secret_key: "secret" }],
     caps: ["accounts", "buckets", "users"].map((type) => ({ type, perm: "*" })),
   });
-  const [rgw, realm] = [rgwOf(state), { id: "alone", name: "alone", current_period: "", epoch: 1 }];
+  const rgw = rgwOf(state);
+  const realm = { id: "alone", name: "alone", current_period: "", epoch: 1 };
   rgw.realms.set("alone", realm);
   rgw.zones.set("alone", newZone("alone", realm, Number.parseInt(version, 10)));
   addPlacement(rgw, "fast", "COLD");

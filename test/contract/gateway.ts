@@ -146,11 +146,9 @@ async function checkUsers(way: Way, major: number): Promise<void> {
 
 async function checkBuckets(way: Way): Promise<void> {
   const { ceph, gateway } = way;
-  const [one, none, any] = [
-    await createUser(way, "one", { maxBuckets: 1 }),
-    await createUser(way, "none", { maxBuckets: -1 }),
-    await createUser(way, "any", { maxBuckets: 0 }),
-  ];
+  const one = await createUser(way, "one", { maxBuckets: 1 });
+  const none = await createUser(way, "none", { maxBuckets: -1 });
+  const any = await createUser(way, "any", { maxBuckets: 0 });
   expect([
     await answerTo(buckets.createBucket(ceph, one, "first")),
     await answerTo(buckets.createBucket(ceph, one, "second")),
@@ -238,7 +236,8 @@ async function checkMarks(way: Way): Promise<void> {
 
 async function checkAccounts(way: Way, major: number): Promise<void> {
   const { ceph, gateway } = way;
-  const [id, other] = ["RGW00000000000000001", "RGW00000000000000002"];
+  const id = "RGW00000000000000001";
+  const other = "RGW00000000000000002";
   if (major < 19)
     return expect(await answerTo(getAccount(ceph, gateway, id))).toBe("MethodNotAllowed");
   await createAccount(ceph, gateway, {

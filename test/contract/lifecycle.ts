@@ -48,10 +48,8 @@ export function testLifecycles(way: () => Way, major: number): void {
 
 async function checkSkipped(way: Way): Promise<void> {
   const { shown } = await bucketWithRules(way, "skipped");
-  const [id, rest] = [
-    "<ID>a</ID>",
-    "<Status>Disabled</Status><Expiration><Days>1</Days></Expiration>",
-  ];
+  const id = "<ID>a</ID>";
+  const rest = "<Status>Disabled</Status><Expiration><Days>1</Days></Expiration>";
   const stored = (...rules: readonly string[]) =>
     setLifecycle(
       permitted(way.ceph),
@@ -85,7 +83,8 @@ async function checkSkipped(way: Way): Promise<void> {
 
 async function checkKept(way: Way): Promise<void> {
   const { ensure, states, shown } = await bucketWithRules(way, "kept");
-  const [Status, Expiration] = ["Enabled", { Days: 3 }];
+  const Status = "Enabled";
+  const Expiration = { Days: 3 };
   const prefix = " a&'b\"<é\u2028/ ";
   const Tags = [{ Key: "z", Value: "1" }, { Key: "a" }];
   const rules = [

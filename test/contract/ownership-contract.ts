@@ -217,5 +217,6 @@ function atRest(object: KubeObject): KubeObject {
       : object.kind?.endsWith("Job")
         ? { suspend: true }
         : {};
-  return { ...object, ...{ spec: { ...fields, ...rest } } };
+  const changed = { ...object, spec: { ...fields, ...rest } };
+  return changed;
 }

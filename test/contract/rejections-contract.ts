@@ -87,10 +87,13 @@ export function rejectionsContract({ configMap, deployment, key, subject }: Cont
     test("a bound claim has not shrunk, and takes its size again with its volume", async () => {
       const { kube } = subject();
       const where = key("shrunk");
-      const [volumeName, size] = [`${where.namespace}-${where.name}`, { storage: "10Gi" }];
+      const volumeName = `${where.namespace}-${where.name}`;
+      const size = { storage: "10Gi" };
       const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
       const claim = (storage: string): PersistentVolumeClaim => ({
-        ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: where },
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: where,
         spec: { ...common, resources: { requests: { storage } } },
       });
       // with this volume, the controller of a real cluster binds the claim as the test does

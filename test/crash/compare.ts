@@ -101,7 +101,8 @@ export function differences(
   ];
   const { deeds } = golden.tally;
   for (const what of new Set([...deeds.keys(), ...outcome.tally.deeds.keys()])) {
-    const [wanted, is] = [deeds.get(what) ?? 0, outcome.tally.deeds.get(what) ?? 0];
+    const wanted = deeds.get(what) ?? 0;
+    const is = outcome.tally.deeds.get(what) ?? 0;
     const isRepeated = is > wanted && is <= wanted + repetitionsOf(what, fault, wanted);
     const isLacking = is < wanted && mayLack(what);
     const isNear = isOfThose(what) && Math.abs(is - wanted) <= (workload.mayDiffer?.times ?? 0);
@@ -124,7 +125,8 @@ function exactDifferences(golden: Golden, outcome: Outcome): string[] {
     if (is !== count) said.push(`places for faults: ${is} ${what} instead of ${String(count)}`);
   }
   for (const effort of effortKinds) {
-    const [wanted, is] = [golden.tally.efforts[effort], outcome.tally.efforts[effort]];
+    const wanted = golden.tally.efforts[effort];
+    const is = outcome.tally.efforts[effort];
     for (const what of new Set([...wanted.keys(), ...is.keys()]))
       if (wanted.get(what) !== is.get(what))
         said.push(`${effort}, ${what}: ${is.get(what) ?? 0} instead of ${wanted.get(what) ?? 0}`);

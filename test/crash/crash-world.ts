@@ -135,7 +135,6 @@ export function clusterOf(spec: CephClusterSpec = {}): CephCluster {
 const crds = await operatorCrds();
 
 /** A world without a CephCluster and without an operator. */
-// oxlint-disable-next-line jackdaw/long-functions -- one world, whose parts share clocks, store and journal
 export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   const { fault, nodes = 3, disks = () => "sdb", deviceIntervalMs = 0, from } = options;
   const {

@@ -54,13 +54,12 @@ function numberOf(flag: string, usual: number, least: number): number {
  */
 async function runNamed(): Promise<number> {
   const [wanted = "", only] = args.filter((arg) => !arg.startsWith("--"));
-  const [stopAtFirst, isRecorded] = [args.includes("--stop-at-first"), args.includes("--coverage")];
+  const stopAtFirst = args.includes("--stop-at-first");
+  const isRecorded = args.includes("--coverage");
   // a plan that is named is run wherever it is
-  const [every, share, turn] = [
-    numberOf("every", only === undefined ? usualEvery : 1, 1),
-    numberOf("share", 1, 1),
-    numberOf("turn", 0, 0),
-  ];
+  const every = numberOf("every", only === undefined ? usualEvery : 1, 1);
+  const share = numberOf("share", 1, 1);
+  const turn = numberOf("turn", 0, 0);
   const from = valueOf("from");
   const first = from === undefined ? 0 : workloads.findIndex(({ name }) => name === from);
   if (first < 0) throw new Error(`there is no workload ${from}`);
@@ -104,7 +103,8 @@ const selections: Readonly<Record<Selection["because"], string>> = {
  * cuts every workload short alike.
  */
 async function runChanged(): Promise<number> {
-  const [turn, minutes] = [numberOf("turn", 0, 0), numberOf("minutes", 10, 1)];
+  const turn = numberOf("turn", 0, 0);
+  const minutes = numberOf("minutes", 10, 1);
   const { names, because } = selectChanged(
     await readRecordings(recordings),
     partsOf(await readFile(bundle, "utf8")),
@@ -194,11 +194,9 @@ async function tasksOf(
 /** Runs tasks in a copy of the bundle that notes which functions run, and records them. */
 async function runRecorded(tasks: Task[], options: RunOptions, name: string): Promise<Report[]> {
   const source = await readFile(bundle, "utf8");
-  const [parts, goldens, program] = [
-    partsOf(source),
-    await goldenIds(),
-    new URL("crash-marked.mjs", bundle),
-  ];
+  const parts = partsOf(source);
+  const goldens = await goldenIds();
+  const program = new URL("crash-marked.mjs", bundle);
   await writeFile(program, withMarks(source, parts, marksName));
   const reports = await runTasks(tasks, { ...options, program });
   const idsOf = (own: readonly Report[]) =>

@@ -140,7 +140,8 @@ describe.each<[string, Kind, readonly CephCommand[], RegExp]>([
 });
 
 test("an empty pool may go only if its object is deleted", async () => {
-  const [kept, deleted] = [createScene(begun), createScene(begun)];
+  const kept = createScene(begun);
+  const deleted = createScene(begun);
   remove(deleted, CephBlockPool, { isForced: false });
 
   expect(await lostBy(kept, [deletePool("it")])).toEqual(["pool it", "RADOS namespace it/it"]);

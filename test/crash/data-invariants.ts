@@ -23,7 +23,8 @@ export function watchData(
   isUsersDoing: () => boolean,
   say: (violation: string) => void,
 ): void {
-  const [store, wishes] = [typedStore(sim.store), watchWishes(sim, clock)];
+  const store = typedStore(sim.store);
+  const wishes = watchWishes(sim, clock);
   const holders = watchHolders(sim, say);
   sim.ceph.surround((command, run, { identity: { namespace } }) => {
     const state = sim.ceph.state(namespace);

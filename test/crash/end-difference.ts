@@ -19,7 +19,8 @@ export type FindEarlier = (thing: string, text: string) => string | undefined;
 export function differenceLines(base: EndState, end: EndState, findEarlier: FindEarlier): string[] {
   const known = new Map(base);
   return [...new Set([...base.keys(), ...end.keys()])].sort().flatMap((thing) => {
-    const [was, is] = [base.get(thing), end.get(thing)];
+    const was = base.get(thing);
+    const is = end.get(thing);
     if (was === is) return [];
     if (is === undefined) return [`- ${thing}`];
     const head = `${was === undefined ? "+" : "*"} ${thing}`;
@@ -65,7 +66,8 @@ function changesBetween(was: string | undefined, is: string): string[] {
   if (was === undefined) return is.split("\n").map((line) => `+ ${line}`);
   const out: string[] = [];
   for (const line of changedLines(was, is)) {
-    const [last = "", path] = [out.at(-1), `${pathOf(line.slice(2))}: `];
+    const last = out.at(-1) ?? "";
+    const path = `${pathOf(line.slice(2))}: `;
     const isNewValue =
       last.startsWith(`- ${path}`) &&
       line.startsWith(`+ ${path}`) &&

@@ -56,7 +56,8 @@ export function createGoldenFiles(folder: string): GoldenFiles {
   }
 
   async function entryOf(workload: string): Promise<GoldenEntry | undefined> {
-    const [row, path] = [rows.get(workload), fileOfWorkload(workload)];
+    const row = rows.get(workload);
+    const path = fileOfWorkload(workload);
     if (row === undefined) return undefined;
     try {
       const file = mergedText(path);

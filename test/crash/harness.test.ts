@@ -80,7 +80,8 @@ describe("what a plan is compared with", () => {
   /** What is wrong with a run of one workload, where so many plans stand in the repository. */
   const wrongWith = (more: Partial<Report>, plans: number, asked: Partial<WholeRun> = {}) =>
     totalsDifferences({ totals: async () => ({ workloads: 1, plans }) }, [{ ...report, ...more }], {
-      ...{ every: usualEvery, share: 1 },
+      every: usualEvery,
+      share: 1,
       ...asked,
     });
   const tallyOf = (deeds: Counts, requests = 1) => ({

@@ -91,7 +91,8 @@ export function watchAdminKey(
     namespace: string,
     secret = typedStore(sim.store).get(Secret, { namespace, name: names.identity }),
   ) => {
-    const [identity, state] = [secret && identityOf(secret), sim.ceph.state(namespace)];
+    const identity = secret && identityOf(secret);
+    const state = sim.ceph.state(namespace);
     return identity === undefined || state?.fsid !== identity.fsid
       ? undefined
       : acceptsKey(state, identity.adminUser, identity.adminKey);

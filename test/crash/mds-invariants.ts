@@ -16,7 +16,6 @@ const seenWithinMs = 2000;
  * rank is stopped while none can take over; none is stopped while its rank hands over what it has;
  * those that serve and follow run one version; and Ready is said only when it is true.
  */
-// oxlint-disable-next-line jackdaw/long-functions -- one invariant after the other, about the same simulated cluster
 export function watchFilesystems(
   sim: SimCluster,
   clock: VirtualClock,

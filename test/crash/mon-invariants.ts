@@ -53,7 +53,6 @@ export function watchMonInvariants(
   });
 }
 
-// oxlint-disable-next-line jackdaw/long-functions -- one invariant after the other, about the same simulated cluster
 function judgeMons(
   sim: SimCluster,
   namespace: string,

@@ -8,7 +8,8 @@ import { mutants, waiting } from "./mutants/list.mjs";
 
 const args = process.argv.slice(2);
 const wanted = args.filter((arg) => !arg.startsWith("--"));
-const [share, turn] = [numberOf("share", 1), numberOf("turn", 0)];
+const share = numberOf("share", 1);
+const turn = numberOf("turn", 0);
 const list = args.includes("--waiting") ? waiting : mutants;
 const chosen = list
   .filter(({ name }) => wanted.length === 0 || wanted.some((part) => name.includes(part)))

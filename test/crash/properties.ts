@@ -24,7 +24,8 @@ if (unknown.length > 0)
     `there is no property ${unknown.join(" or ")}; choose from ${[...all.keys()].join(", ")}`,
   );
 
-let [passed, failed] = [0, 0];
+let passed = 0;
+let failed = 0;
 for (const [name, property] of all) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
   const result = await fc.check(property, {

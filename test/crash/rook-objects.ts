@@ -44,12 +44,10 @@ const isCreatedAgain = ({ kind, metadata }: SimObject): boolean =>
 
 /** Users that only Rook creates in Ceph; their keys are in Secrets. */
 const rooksUsers = [
-  ...[
-    "client.csi-rbd-provisioner.1",
-    "client.csi-rbd-node.1",
-    "client.csi-cephfs-provisioner.1",
-    "client.csi-cephfs-node.1",
-  ],
+  "client.csi-rbd-provisioner.1",
+  "client.csi-rbd-node.1",
+  "client.csi-cephfs-provisioner.1",
+  "client.csi-cephfs-node.1",
   "client.ceph-exporter",
 ] as const;
 

@@ -55,11 +55,9 @@ export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outc
   } catch (error) {
     problems.push(`what the workload's user does next cannot be done: ${String(error)}`);
   }
-  const [counted, counts, endsAfterMs] = [
-    tally(),
-    world.journal.counts(),
-    Math.max(0, world.lastChange() - began),
-  ];
+  const counted = tally();
+  const counts = world.journal.counts();
+  const endsAfterMs = Math.max(0, world.lastChange() - began);
   askEachCluster(world.sim);
   const end = endStateOf(world.sim, movedTimes);
   problems.push(...judgeEnd(world, workload));

@@ -69,14 +69,12 @@ const tooOften: readonly (readonly [
     (world) => {
       const { kube } = world.operatorsWaist();
       void kube.create(Event, {
-        ...{
-          apiVersion: "v1",
-          kind: "Event",
-          metadata: { namespace, name: "images.more" },
-          type: "Normal",
-          reason: "Again",
-          message: "Again.",
-        },
+        apiVersion: "v1",
+        kind: "Event",
+        metadata: { namespace, name: "images.more" },
+        type: "Normal",
+        reason: "Again",
+        message: "Again.",
         involvedObject: { kind: "CephClient", ...clientKey },
       });
     },
@@ -261,7 +259,8 @@ function openUnderAll(
 }
 
 describe("M16: what may differ or be missing under every fault", () => {
-  const [mostLines, mostDeeds] = [8, 6];
+  const mostLines = 8;
+  const mostDeeds = 6;
 
   test("is a few lines and deeds of each workload", async () => {
     for (const workload of workloads) {

@@ -334,7 +334,8 @@ describe("on OpenShift", () => {
 test.each(["rook-ceph", "rook-ceph-cluster"] as const)(
   "a Driver of %s has all its settings without the OperatorConfig",
   async (name) => {
-    const [small, large] = [{ requests: { cpu: "10m" } }, { limits: { memory: "1Gi" } }];
+    const small = { requests: { cpu: "10m" } };
+    const large = { limits: { memory: "1Gi" } };
     const defaults = {
       enableFencing: true,
       kernelMountOptions: { ms_mode: "secure" },

@@ -11,7 +11,8 @@ jest.setTimeout(900_000);
 
 const operatorRelease = ["rook-ceph", chart("rook-ceph")];
 const clusterRelease = ["rook-ceph-cluster", chart("rook-ceph-cluster")];
-const [rbd, cephfs] = [`${namespace}.rbd.csi.ceph.com`, `${namespace}.cephfs.csi.ceph.com`];
+const rbd = `${namespace}.rbd.csi.ceph.com`;
+const cephfs = `${namespace}.cephfs.csi.ceph.com`;
 const config = "ceph-csi-operator-config";
 
 /** The Drivers and the OperatorConfig, each with its uid, its release and its spec. */

@@ -82,11 +82,15 @@ describe("what CSI drivers need", () => {
     expect(spec.monitors).toEqual([expect.stringMatching(/^\d+\.\d+\.\d+\.\d+:6789$/)]);
     expect(await capsInCeph()).toEqual({
       "client.csi-cephfs-node": {
-        ...{ mon: "allow r", mgr: "allow rw", mds: "allow rw" },
+        mon: "allow r",
+        mgr: "allow rw",
+        mds: "allow rw",
         osd: "allow rwx tag cephfs metadata=*, allow rw tag cephfs data=*",
       },
       "client.csi-cephfs-provisioner": {
-        ...{ mon: "allow r, allow command 'osd blocklist'", mgr: "allow rw", mds: "allow *" },
+        mon: "allow r, allow command 'osd blocklist'",
+        mgr: "allow rw",
+        mds: "allow *",
         osd: "allow rw tag cephfs metadata=*",
       },
       "client.csi-rbd-node": { mon: "profile rbd", mgr: "allow rw", osd: "profile rbd" },

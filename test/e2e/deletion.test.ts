@@ -200,12 +200,15 @@ describe("a deleted CephCluster on one node", () => {
     const { spec } = await cephCluster({ mons: 1, mgrs: 1, devices: {} });
     const labels = { "ceph.rook.io/do-not-reconcile": "true" };
     const theirs = { name: clusterName, namespace: second, labels };
-    await applyObjects({ apiVersion: "v1", kind: "Namespace", metadata: { name: second } }, {
-      apiVersion: "ceph.rook.io/v1",
-      kind: "CephCluster",
-      metadata: theirs,
-      spec: { ...spec, dataDirHostPath: "/var/lib/second" },
-    } as KubeObject);
+    await applyObjects(
+      { apiVersion: "v1", kind: "Namespace", metadata: { name: second } },
+      {
+        apiVersion: "ceph.rook.io/v1",
+        kind: "CephCluster",
+        metadata: theirs,
+        spec: { ...spec, dataDirHostPath: "/var/lib/second" },
+      },
+    );
     const patch = JSON.stringify({
       spec: { cleanupPolicy: { wipeDevicesFromOtherClusters: true } },
     });

@@ -26,11 +26,9 @@ describe("the embedded cluster, with kubectl", () => {
       .split("\n")
       .filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
     const at = (pattern: RegExp) => told.findIndex((line) => pattern.test(line));
-    const [ready, patched, deleted] = [
-      at(/Ready after/),
-      at(/kubectl patch cephcluster/),
-      at(/kubectl delete pod rook-ceph-osd-/),
-    ];
+    const ready = at(/Ready after/);
+    const patched = at(/kubectl patch cephcluster/);
+    const deleted = at(/kubectl delete pod rook-ceph-osd-/);
     const order = [
       ready,
       patched,

@@ -6,11 +6,10 @@ import type { PythonModule } from "../../src/scripts/python-program.ts";
 import { pythonScene } from "../support/python-scene.ts";
 import { run } from "./support/run.ts";
 
-const [ours, theirs] = [
-  "11111111-2222-4333-8444-555555555555",
-  "99999999-2222-4333-8444-555555555555",
-];
-let [folder, disk] = ["", ""];
+const ours = "11111111-2222-4333-8444-555555555555";
+const theirs = "99999999-2222-4333-8444-555555555555";
+let folder = "";
+let disk = "";
 
 /**
  * The kernel and the disk tools are real. An OSD is only a label here; `several-osds.test.ts` has

@@ -47,7 +47,9 @@ describe("kubectl rook-ceph", () => {
     await waitForReady();
     await deployToolbox();
     const filesystem: CephFilesystem = {
-      ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
+      apiVersion,
+      kind: "CephFilesystem",
+      metadata: { namespace, name: "myfs" },
       spec: {
         metadataPool: copy,
         dataPools: [{ name: "data", ...copy }],
@@ -104,15 +106,15 @@ describe("kubectl rook-ceph", () => {
 
   test("rbd ls, with and without a RADOS namespace; dr health", async () => {
     const pool: CephBlockPool = {
-      ...{ apiVersion, kind: "CephBlockPool", metadata: { namespace, name: "images" } },
+      apiVersion,
+      kind: "CephBlockPool",
+      metadata: { namespace, name: "images" },
       spec: { ...copy, mirroring: { enabled: true, mode: "image" } },
     };
     const tenant: CephBlockPoolRadosNamespace = {
-      ...{
-        apiVersion,
-        kind: "CephBlockPoolRadosNamespace",
-        metadata: { namespace, name: "tenant" },
-      },
+      apiVersion,
+      kind: "CephBlockPoolRadosNamespace",
+      metadata: { namespace, name: "tenant" },
       spec: { blockPoolName: "images" },
     };
     const objects = ["cephblockpool/images", "cephblockpoolradosnamespace/tenant"];

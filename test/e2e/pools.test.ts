@@ -42,7 +42,7 @@ async function apply(name: string, spec: Spec): Promise<void> {
     kind: "CephBlockPool",
     metadata: { name, namespace },
     spec,
-  } as CephBlockPool);
+  });
 }
 
 const readPool = (name: string) => getObject<CephBlockPool>(namespace, "cephblockpool", name);

@@ -74,11 +74,9 @@ describe("a release", () => {
 
     expect(checked.match(/: OK$/gm)).toHaveLength(4);
     expect(parse(await reader.do("cat out/jackdaw.yaml"))).toMatchObject({
-      ...{
-        apiVersion: "krew.googlecontainertools.github.com/v1alpha2",
-        kind: "Plugin",
-        metadata: { name: "jackdaw" },
-      },
+      apiVersion: "krew.googlecontainertools.github.com/v1alpha2",
+      kind: "Plugin",
+      metadata: { name: "jackdaw" },
       spec: {
         version: `v${version}`,
         platforms: [{ selector: { matchLabels: { os: "linux" } }, uri, sha256, bin: "jackdaw" }],

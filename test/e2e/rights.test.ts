@@ -51,7 +51,7 @@ describe("the operator's rights", () => {
       ...theirs,
       metadata: { name: clusterName, namespace: second },
       spec: { ...theirs.spec, dataDirHostPath: "/var/lib/second" },
-    } as KubeObject);
+    });
     await applyObjects(
       await cephCluster({ mons: 1, mgrs: 1, devices: { node1: [disks[0]] }, config: oneCopy }),
     );

@@ -206,7 +206,9 @@ describe("the operator outside the cluster", () => {
       args: ["plan", "--output", "json"],
     };
     const pod: Pod = {
-      ...{ apiVersion: "v1", kind: "Pod", metadata: { namespace, name: "plan" } },
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { namespace, name: "plan" },
       spec: {
         restartPolicy: "Never",
         serviceAccountName: "rook-ceph-system",
@@ -247,7 +249,8 @@ describe("the operator outside the cluster", () => {
     );
 
     expect(await plan()).toEqual({
-      ...{ code: 1, out: "" },
+      code: 1,
+      out: "",
       errors: expect.stringContaining(
         "jackdaw: Cannot make a plan without Ceph in namespace rook-ceph: no mon",
       ),

@@ -42,7 +42,7 @@ describe("two CephClusters under one operator", () => {
       ...other,
       metadata: { name: clusterName, namespace: second },
       spec: { ...other.spec, dataDirHostPath: "/var/lib/second" },
-    } as KubeObject);
+    });
     await waitForReady();
     await kubectl(
       [

@@ -162,7 +162,7 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
       devices: { node1: [disk] },
       config: { osd_pool_default_size: "1" },
     });
-    await applyObjects({ ...wanted, spec: { ...wanted.spec, ...spec } } as KubeObject);
+    await applyObjects({ ...wanted, spec: { ...wanted.spec, ...spec } });
   };
   const withNode1 = (devices: readonly string[]) => ({
     storage: {

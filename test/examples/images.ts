@@ -14,7 +14,8 @@ export const imagesShow: Show = {
     let head = "1".repeat(40);
     const registry = new Set<string>();
     const isReady = async () => {
-      const [image, ensures] = [await kube.get(Image, app), await kube.list(Ensure)];
+      const image = await kube.get(Image, app);
+      const ensures = await kube.list(Ensure);
       return (
         isConditionTrue(image, "Ready") &&
         image?.status?.image?.endsWith(head) === true &&

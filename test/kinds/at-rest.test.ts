@@ -54,7 +54,9 @@ async function start(...before: ((world: CrashWorld) => void)[]): Promise<CrashW
   world.user.create(CephBlockPool, poolOf("images", oneCopy));
   world.user.create(CephBlockPoolRadosNamespace, radosNamespaceOf("tenant"));
   world.user.create(CephFilesystem, {
-    ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
+    apiVersion,
+    kind: "CephFilesystem",
+    metadata: { namespace, name: "myfs" },
     spec: {
       metadataPool: oneCopy,
       dataPools: [{ name: "replicated", ...oneCopy }],
@@ -62,7 +64,9 @@ async function start(...before: ((world: CrashWorld) => void)[]): Promise<CrashW
     },
   });
   world.user.create(CephFilesystemSubVolumeGroup, {
-    ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: "team" } },
+    apiVersion,
+    kind: "CephFilesystemSubVolumeGroup",
+    metadata: { namespace, name: "team" },
     spec: { filesystemName: "myfs", clusterID: "team" },
   });
   world.startOperator();
@@ -121,13 +125,13 @@ test("with the rights of an earlier release it becomes Ready, and reads those ob
 
   expectComplete(world);
   expect(await requestsAtRest(world)).toEqual({
-    ...{
-      "get CephConnection": 2,
-      "get ClientProfile": 10,
-      "list Driver": 8,
-      "get OperatorConfig": 6,
-    },
-    ...{ "get ServiceMonitor": 2, "list CronJob": 2, "list PersistentVolumeClaim": 4 },
+    "get CephConnection": 2,
+    "get ClientProfile": 10,
+    "list Driver": 8,
+    "get OperatorConfig": 6,
+    "get ServiceMonitor": 2,
+    "list CronJob": 2,
+    "list PersistentVolumeClaim": 4,
   });
 
   removeObject(world, ClientProfile, "team");

@@ -12,15 +12,29 @@ import { fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 
 /** Names as users choose them, and some that they should not. */
 const oddNames: readonly string[] = [
-  ...["my.fs", "9lives", "a_b", "A.B", "-a", ".a", "a b", "a/b", "$(id)", "ä"],
-  ...["a".repeat(50), "a".repeat(63), `${"a".repeat(60)}.${"b".repeat(60)}`, "a".repeat(253)],
+  "my.fs",
+  "9lives",
+  "a_b",
+  "A.B",
+  "-a",
+  ".a",
+  "a b",
+  "a/b",
+  "$(id)",
+  "ä",
+  "a".repeat(50),
+  "a".repeat(63),
+  `${"a".repeat(60)}.${"b".repeat(60)}`,
+  "a".repeat(253),
 ];
 
 const apiVersion = "ceph.rook.io/v1";
 
 /** What an odd name may come to: it is taken, or the object says what is wrong with it. */
 const answers: readonly string[] = [
-  ...["ReconcileSucceeded", "ClusterCreated", "InvalidSpec"],
+  "ReconcileSucceeded",
+  "ClusterCreated",
+  "InvalidSpec",
   "DevicesRefused",
   ...kindFixtures.flatMap(({ oddNameReasons = [] }) => oddNameReasons),
 ];

@@ -33,27 +33,23 @@ const osdVariables = [
 /** Labels by which Rook and its clients find daemons, and from which Rook learns what an OSD is. */
 const labels = new RegExp(
   `^(${[
-    ...[
-      "app",
-      "rook_cluster",
-      "ceph_daemon_id",
-      "ceph_daemon_type",
-      "mon",
-      "mgr",
-      "osd",
-      "mds",
-      "mon_cluster",
-      "rook_file_system",
-    ],
-    ...[
-      "ceph-osd-id",
-      "osd-store",
-      "encrypted",
-      "device-class",
-      "portable",
-      "failure-domain",
-      "topology-.+",
-    ],
+    "app",
+    "rook_cluster",
+    "ceph_daemon_id",
+    "ceph_daemon_type",
+    "mon",
+    "mgr",
+    "osd",
+    "mds",
+    "mon_cluster",
+    "rook_file_system",
+    "ceph-osd-id",
+    "osd-store",
+    "encrypted",
+    "device-class",
+    "portable",
+    "failure-domain",
+    "topology-.+",
   ].join("|")})$`,
 );
 
@@ -132,7 +128,9 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
     const copies = { replicated: { size: 3 } };
     const apiVersion = "ceph.rook.io/v1";
     world.user.create(CephFilesystem, {
-      ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
+      apiVersion,
+      kind: "CephFilesystem",
+      metadata: { namespace, name: "myfs" },
       spec: {
         metadataPool: copies,
         dataPools: [{ name: "replicated", ...copies }],
@@ -140,7 +138,9 @@ describe("Rook can take a cluster back: it finds in the operator's objects what 
       },
     });
     world.user.create(CephClient, {
-      ...{ apiVersion, kind: "CephClient", metadata: { namespace, name: "glance" } },
+      apiVersion,
+      kind: "CephClient",
+      metadata: { namespace, name: "glance" },
       spec: { caps: { mon: "profile rbd" } },
     });
     await world.settle();

@@ -101,11 +101,11 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
       mgr: { hostNetwork: true },
       logCollector: { enabled: true, maxLogSize: "100M", periodicity: "hourly" },
       dashboard: {
-        ...{ port: 9443, sslCertificateRef: "sample", urlPrefix: "/storage" },
-        ...{
-          prometheusEndpoint: "http://prometheus.example:9090",
-          prometheusEndpointSSLVerify: true,
-        },
+        port: 9443,
+        sslCertificateRef: "sample",
+        urlPrefix: "/storage",
+        prometheusEndpoint: "http://prometheus.example:9090",
+        prometheusEndpointSSLVerify: true,
       },
       monitoring: {
         exporter: {
@@ -208,12 +208,14 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
       storage: {
         storageClassDeviceSets: [
           {
-            ...{ ...set, encrypted: true, placement, preparePlacement: placement, resources },
-            ...{
-              schedulerName: "default-scheduler",
-              tuneDeviceClass: true,
-              tuneFastDeviceClass: true,
-            },
+            ...set,
+            encrypted: true,
+            placement,
+            preparePlacement: placement,
+            resources,
+            schedulerName: "default-scheduler",
+            tuneDeviceClass: true,
+            tuneFastDeviceClass: true,
           },
         ],
       },
@@ -273,10 +275,16 @@ export const resetSamples: readonly ResetSample[] = [
     kind: "CephFilesystem",
     start: { metadataServer: { resources: { limits: { memory: "4Gi" } } } },
     fields: {
-      ...{ metadataPool: pool, dataPools: [pool], mirroring: { enabled: true }, statusCheck },
+      metadataPool: pool,
+      dataPools: [pool],
+      mirroring: { enabled: true },
+      statusCheck,
       ...each("preserveFilesystemOnDelete preservePoolsOnDelete", true),
       metadataServer: {
-        ...{ ...pod, activeStandby: true, livenessProbe: probe, startupProbe: probe },
+        ...pod,
+        activeStandby: true,
+        livenessProbe: probe,
+        startupProbe: probe,
         ...each("cacheMemoryLimitFactor cacheMemoryRequestFactor", 0.3),
       },
     },
@@ -287,26 +295,20 @@ export const resetSamples: readonly ResetSample[] = [
   {
     kind: "CephObjectStore",
     fields: {
-      ...{
-        metadataPool: pool,
-        dataPool: pool,
-        preservePoolsOnDelete: true,
-        allowUsersInNamespaces: ["apps"],
-      },
+      metadataPool: pool,
+      dataPool: pool,
+      preservePoolsOnDelete: true,
+      allowUsersInNamespaces: ["apps"],
       gateway: {
-        ...{
-          ...pod,
-          port: 81,
-          securePort: 443,
-          sslCertificateRef: "sample",
-          caBundleRef: "sample",
-          instances: 2,
-        },
-        ...{
-          service: { annotations: team, labels: team },
-          dashboardEnabled: false,
-          disableMultisiteSyncTraffic: true,
-        },
+        ...pod,
+        port: 81,
+        securePort: 443,
+        sslCertificateRef: "sample",
+        caBundleRef: "sample",
+        instances: 2,
+        service: { annotations: team, labels: team },
+        dashboardEnabled: false,
+        disableMultisiteSyncTraffic: true,
         rgwCommandFlags: { rgw_max_chunk_size: "8M" },
         additionalVolumeMounts: [{ subPath: "ldap", volumeSource }],
         opsLogSidecar: { resources },
@@ -340,7 +342,9 @@ export const resetSamples: readonly ResetSample[] = [
   {
     kind: "CephObjectStoreUser",
     fields: {
-      ...{ displayName: "The team", capabilities: { user: "read" }, opMask: ["read"] },
+      displayName: "The team",
+      capabilities: { user: "read" },
+      opMask: ["read"],
       quotas: { maxBuckets: 3, maxObjects: 7, maxSize: "1Gi" },
       secretTemplate: { annotations: team, labels: team },
     },
@@ -349,8 +353,13 @@ export const resetSamples: readonly ResetSample[] = [
     kind: "CephNFS",
     fields: {
       server: {
-        ...{ ...pod, logLevel: "NIV_DEBUG", hostNetwork: true, port: 12_049, livenessProbe: probe },
-        ...{ image: "registry.example/ceph/ceph:v20.2.4", imagePullPolicy: "Always" },
+        ...pod,
+        logLevel: "NIV_DEBUG",
+        hostNetwork: true,
+        port: 12_049,
+        livenessProbe: probe,
+        image: "registry.example/ceph/ceph:v20.2.4",
+        imagePullPolicy: "Always",
       },
       security: {
         kerberos: {
@@ -366,17 +375,13 @@ export const resetSamples: readonly ResetSample[] = [
   {
     kind: "CephNVMeOFGateway",
     fields: {
-      ...{
-        ...pod,
-        image: "registry.example/ceph/ceph:v20.2.4",
-        hostNetwork: true,
-        livenessProbe: probe,
-      },
-      ...{
-        configMapRef: "sample",
-        nvmeofConfig: { spdk: { mem_size: "1024" } },
-        ports: { gatewayPort: 5600 },
-      },
+      ...pod,
+      image: "registry.example/ceph/ceph:v20.2.4",
+      hostNetwork: true,
+      livenessProbe: probe,
+      configMapRef: "sample",
+      nvmeofConfig: { spdk: { mem_size: "1024" } },
+      ports: { gatewayPort: 5600 },
     },
   },
   {

@@ -1,6 +1,7 @@
 import { disableReason } from "./disable-reason.ts";
 import { emptyIdentity } from "./empty-identity.ts";
 import { examples } from "./examples.ts";
+import { foldedLines } from "./folded-lines.ts";
 import { layers } from "./layers.ts";
 import { longFunctions } from "./long-functions.ts";
 import { moduleState } from "./module-state.ts";
@@ -12,6 +13,7 @@ export default {
     "disable-reason": disableReason,
     "empty-identity": emptyIdentity,
     examples,
+    "folded-lines": foldedLines,
     layers,
     "long-functions": longFunctions,
     "module-state": moduleState,

@@ -92,7 +92,11 @@ function contentsOf({ ceph }: TestWorld) {
     })),
     filesystems: [...(fsMap?.filesystems.values() ?? [])].map(
       ({ name, metadataPool, dataPools, maxMds }) => ({
-        ...{ name, metadataPool, dataPools, maxMds, isServed: fsMap && isServed(fsMap, name) },
+        name,
+        metadataPool,
+        dataPools,
+        maxMds,
+        isServed: fsMap && isServed(fsMap, name),
       }),
     ),
   };

@@ -9,14 +9,16 @@ import { promisify } from "node:util";
  * fraction of a second.
  */
 const options = [
-  ...["--bundle", "--splitting", "--packages=external", "--platform=node", "--format=esm"],
-  ...[
-    "--entry-names=entry",
-    "--out-extension:.js=.mjs",
-    "--loader:.py=text",
-    "--loader:.sh=text",
-    "--loader:.txt=text",
-  ],
+  "--bundle",
+  "--splitting",
+  "--packages=external",
+  "--platform=node",
+  "--format=esm",
+  "--entry-names=entry",
+  "--out-extension:.js=.mjs",
+  "--loader:.py=text",
+  "--loader:.sh=text",
+  "--loader:.txt=text",
 ];
 
 /** Bundles a module of a source tree, and calls `use` with the temporary file. */

@@ -37,7 +37,8 @@ export function comparisonsOf(types: string): string {
       const given =
         otherArguments[name] ??
         (parameters ? `<${Array(parameters).fill("Sample").join(", ")}>` : "");
-      const [then, now] = [`${subpath}Then.${name}`, `${subpath}Now.${name}`];
+      const then = `${subpath}Then.${name}`;
+      const now = `${subpath}Now.${name}`;
       const ofValue = otherArguments[name] ?? "";
       return [
         ...(isValue ? [`fits<typeof ${then}${ofValue}>(value<typeof ${now}${ofValue}>());`] : []),

@@ -190,7 +190,11 @@ export async function applicationScene() {
     });
 
   return {
-    ...{ world, kube, timeAt: timeIn(start), setNode, ...objectMakers(kube, timeIn(start)) },
+    world,
+    kube,
+    timeAt: timeIn(start),
+    setNode,
+    ...objectMakers(kube, timeIn(start)),
     setStatus: (kind: Kind, object: KubeObject, status: object) =>
       setStatus(kube, kind, object, status),
     /** Runs the command so many seconds after the start. */

@@ -65,13 +65,18 @@ export function runApplication(
       ...(filesystem === undefined ? { pool: ".mgr", imageName: name } : { fsName: filesystem }),
     },
   };
-  const [accessModes, size] = [["ReadWriteOnce"], { storage: "1Gi" }];
+  const accessModes = ["ReadWriteOnce"];
+  const size = { storage: "1Gi" };
   const volume = store.create(PersistentVolume, {
-    ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: `pv-${name}` } },
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: `pv-${name}` },
     spec: { accessModes, capacity: size, claimRef: key, csi },
   });
   store.create(PersistentVolumeClaim, {
-    ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: key },
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: key,
     spec: { accessModes, resources: { requests: size }, volumeName: `pv-${name}` },
   });
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: name } }];

@@ -9,10 +9,29 @@ function editsOf(edits, path) {
 /** `text` with the places changed; throws where a place is not there exactly once. */
 function applyMutant(edits, path, text) {
   return editsOf(edits, path).reduce((changed, { file, find, put }) => {
-    const places = changed.split(find).length - 1;
+    const pattern = file.endsWith(".ts") ? inAnyLayout(find) : new RegExp(literally(find), "g");
+    const places = changed.match(pattern)?.length ?? 0;
     if (places !== 1) throw new Error(`${file} has ${places} places that read ${find}`);
-    return changed.replace(find, () => put);
+    return changed.replace(pattern, () => put);
   }, text);
+}
+
+const literally = (text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+
+/**
+ * The formatter breaks long lines: at a space, after an opening bracket, before a dot, and before a
+ * closing bracket, where it adds a comma. The pattern finds the code with and without those breaks.
+ */
+function inAnyLayout(code) {
+  const patternOf = (token) => {
+    if (/^\s+$/.test(token)) return "\\s+";
+    if (/^\s*[)\]}]$/.test(token)) return `,?\\s*${literally(token.trim())}`;
+    if (/^[([{]/.test(token)) return `${literally(token.trim())}\\s*`;
+    if (/^\??\.$/.test(token)) return `\\s*${literally(token)}`;
+    return literally(token);
+  };
+  const tokens = code.match(/[([{]\s*|\s*[)\]}]|\s+|\?\.|./g);
+  return new RegExp(tokens.map(patternOf).join(""), "g");
 }
 
 module.exports = { applyMutant, editsOf };

@@ -17,8 +17,10 @@ export const driverDefinitions: readonly CustomResourceDefinition[] = [
 
 /** The CephFS Driver with Rook's name. */
 export const cephfsDriver = (namespace: string, spec: DriverSpec = {}): Driver => ({
-  ...{ apiVersion: Driver.apiVersion, kind: Driver.kind },
-  ...{ metadata: { namespace, name: `${namespace}.cephfs.csi.ceph.com` }, spec },
+  apiVersion: Driver.apiVersion,
+  kind: Driver.kind,
+  metadata: { namespace, name: `${namespace}.cephfs.csi.ceph.com` },
+  spec,
 });
 
 /** The objects to create, in order, for a namespace with a Driver. */

@@ -10,7 +10,8 @@ import { createSettledWorld } from "./test-world.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 export const recordKey = { namespace: "rook-ceph", name: "jackdaw-fences" };
-export const [minute, hour] = [60_000, 3_600_000];
+export const minute = 60_000;
+export const hour = 3_600_000;
 
 /** Mons and OSDs run on node1 to node3. The application `db` runs on `name`. */
 export async function deadNodeScene(name = "node4") {
@@ -46,7 +47,8 @@ export async function deadNodeScene(name = "node4") {
   /** Passes read these kinds as they are now, until the end of the test. */
   const frozenCache = async (): Promise<StoredKube> => {
     const { kube } = world.dependencies;
-    const [nodes, record] = [await kube.list(Node), await kube.get(ConfigMap, recordKey)];
+    const nodes = await kube.list(Node);
+    const record = await kube.get(ConfigMap, recordKey);
     return asStored({
       ...kube,
       list: async (kind, selection) =>

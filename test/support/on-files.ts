@@ -4,26 +4,20 @@ import { pythonScene } from "./python-scene.ts";
 import standIns from "./scene-on-files.py";
 
 const input = {
-  ...{
-    fsid: "11111111-2222-4333-8444-555555555555",
-    node: "node1",
-    keyType: "aes",
-    deviceClass: "",
-    devices: [],
-  },
-  ...{
-    osd: 3,
-    uuid: "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b",
-    retires: false,
-    passphraseIn: "Secret",
-  },
-  ...{
-    claimUid: "uid",
-    isEncrypted: false,
-    namespace: "rook-ceph",
-    dataDir: "/var/lib/rook",
-    method: "quick",
-  },
+  fsid: "11111111-2222-4333-8444-555555555555",
+  node: "node1",
+  keyType: "aes",
+  deviceClass: "",
+  devices: [],
+  osd: 3,
+  uuid: "0d9c3a52-5d8e-4f6c-9f0b-6a3f1e2d4c5b",
+  retires: false,
+  passphraseIn: "Secret",
+  claimUid: "uid",
+  isEncrypted: false,
+  namespace: "rook-ceph",
+  dataDir: "/var/lib/rook",
+  method: "quick",
 };
 
 /**

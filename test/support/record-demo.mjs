@@ -4,8 +4,11 @@ import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
 
-const [columns, rows] = [118, 22];
-const [letterWidth, lineHeight, margin] = [7.25, 17, 14];
+const columns = 118;
+const rows = 22;
+const letterWidth = 7.25;
+const lineHeight = 17;
+const margin = 14;
 /** Seconds for which the last lines stay. */
 const rest = 5;
 const colours = { cluster: "#7ee787", event: "#d2a8ff", user: "#ffa657" };
@@ -22,7 +25,8 @@ const heard = stdout.split("\n").flatMap((line) => {
 const lines = [{ at: 0, who: "user", text: "$ make demo" }, ...heard];
 const total = (lines.at(-1)?.at ?? 0) + rest;
 
-const [width, height] = [columns * letterWidth + 2 * margin, rows * lineHeight + 2 * margin];
+const width = columns * letterWidth + 2 * margin;
+const height = rows * lineHeight + 2 * margin;
 const texts = lines.map(({ who, text }, index) => {
   const fill = colours[who] === undefined ? "" : ` fill="${colours[who]}"`;
   return `<text y="${(index + 1) * lineHeight}"${fill} xml:space="preserve">${escape(text)}</text>`;

@@ -143,7 +143,8 @@ export async function createRecoveryScene(
   const claims = (await world.names(PersistentVolumeClaim)).map((name) => `pvc/${name}`).sort();
   const placesOf = (part: string) =>
     isOnClaims ? claims.filter((name) => name.includes(part)) : hostnames;
-  const [monPlaces, osdPlaces] = [placesOf("-mon-"), placesOf("set-")];
+  const monPlaces = placesOf("-mon-");
+  const osdPlaces = placesOf("set-");
   const nodes = new Map<string, SceneNode>();
   const node = (place: string): SceneNode => {
     const found = nodes.get(place) ?? { stores: [], aside: [], osds: [] };
@@ -160,7 +161,8 @@ export async function createRecoveryScene(
       createdAt: times.osds,
     });
   }
-  const [said, writes]: [string[], string[]] = [[], []];
+  const said: string[] = [];
+  const writes: string[] = [];
   const run: RecoveryScene["run"] = ({
     killAfter = Infinity,
     confirm = async () => true,
@@ -214,10 +216,8 @@ export async function createRecoveryScene(
 /** Gives each claim its PersistentVolume, with the policy that a StorageClass has by default. */
 async function provisionVolumes({ kube }: TestWorld): Promise<void> {
   for (const { metadata, spec } of await kube.list(PersistentVolumeClaim, { namespace })) {
-    const [name = "", claimRef] = [
-      spec?.volumeName,
-      { namespace, name: metadata.name, uid: metadata.uid },
-    ];
+    const name = spec?.volumeName ?? "";
+    const claimRef = { namespace, name: metadata.name, uid: metadata.uid };
     const source = {
       csi: { driver: "disks.example.com", volumeHandle: name },
       capacity: { storage: "10Gi" },

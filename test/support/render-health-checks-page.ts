@@ -5,15 +5,13 @@ import { code, markdownTable } from "./markdown-table.ts";
 
 /** With these, every step of a row applies. */
 export const placeholders: Readonly<Named> = {
-  ...{
-    isRook: false,
-    daemon: "NAME",
-    pod: "POD",
-    spareMonPod: "POD",
-    pg: "PG",
-    filesystem: "FILESYSTEM",
-    clientNode: "NODE",
-  },
+  isRook: false,
+  daemon: "NAME",
+  pod: "POD",
+  spareMonPod: "POD",
+  pg: "PG",
+  filesystem: "FILESYSTEM",
+  clientNode: "NODE",
   monFreePercent: 50,
   osdCount: 1,
   flags: () => ["FLAG"],

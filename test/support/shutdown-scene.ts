@@ -80,11 +80,9 @@ async function prepare(): Promise<TestWorldState> {
       user.create(kind, object);
   }
   for (const [name, { driver, attributes }] of Object.entries(sources)) {
-    const [claimRef, accessModes, size] = [
-      { namespace: "shop", name },
-      ["ReadWriteMany"],
-      { storage: "1Gi" },
-    ];
+    const claimRef = { namespace: "shop", name };
+    const accessModes = ["ReadWriteMany"];
+    const size = { storage: "1Gi" };
     const csi = {
       driver,
       volumeHandle: name,
@@ -227,7 +225,8 @@ export async function shutdownScene() {
   const world = await createTestWorld({ ...options, from: await (saved ??= prepare()) });
   await world.clock.advance(100);
   const { report, ...mounts } = simulateMounts(world);
-  const [said, writes]: [string[], string[]] = [[], []];
+  const said: string[] = [];
+  const writes: string[] = [];
 
   async function run(
     command: (tools: Tools) => Promise<number>,
@@ -260,7 +259,11 @@ export async function shutdownScene() {
   }
   const usual = { timeoutMs: 60_000, isForced: false, ignoresBudgets: false, isDryRun: false };
   return {
-    ...{ world, user: typedStore(world.sim.store), said, writes, ...mounts },
+    world,
+    user: typedStore(world.sim.store),
+    said,
+    writes,
+    ...mounts,
     shutdown: ({
       isConfirmed = true,
       ...more

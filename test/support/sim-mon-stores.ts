@@ -107,18 +107,14 @@ export function rebuilt(
         ? []
         : [...former.monCiphers, ["auth_allowed_ciphers", "aes,aes256k"]],
     ),
-    ...{
-      config: new Map(),
-      configKeys: new Map(),
-      mutes: new Map(),
-      dashboard: undefined,
-      dashboardUsers: new Map(),
-    },
-    ...{
-      mgrs: [],
-      mgrModules: new Set(["iostat", "nfs"]),
-      fsMap: { ...newFsMap(), usedPools: new Set(former.fsMap.usedPools) },
-    },
+    config: new Map(),
+    configKeys: new Map(),
+    mutes: new Map(),
+    dashboard: undefined,
+    dashboardUsers: new Map(),
+    mgrs: [],
+    mgrModules: new Set(["iostat", "nfs"]),
+    fsMap: { ...newFsMap(), usedPools: new Set(former.fsMap.usedPools) },
   };
   const ask = (command: CephCommand, input = "") => {
     const call = { ...tools, state, command, input };

@@ -107,7 +107,8 @@ function osdsIn(
   const found = osds.flatMap((disk): FoundOsd[] => {
     const { id, uuid, fsid, lvm } = disk.content;
     const { osdEpoch, createdAt, configKeys } = clusterOf(fsid);
-    const [isRunning, isAsked] = [runs("osd", id, fsid), fsid === opensOsdsOf];
+    const isRunning = runs("osd", id, fsid);
+    const isAsked = fsid === opensOsdsOf;
     const labelled = {
       id,
       uuid,

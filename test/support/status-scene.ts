@@ -39,7 +39,9 @@ export const claimOf = (
   storageClassName: string,
   more: object = {},
 ): PersistentVolumeClaim => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: keyOf(name) },
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: keyOf(name),
   spec: {
     storageClassName,
     accessModes: ["ReadWriteOnce"],

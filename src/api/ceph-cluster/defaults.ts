@@ -327,7 +327,8 @@ function monitoringOf(
 
 function networkOf(network: NonNullable<CephClusterSpec["network"]>): NormalizedNetwork {
   const { encryption, compression, requireMsgr2 } = network.connections ?? {};
-  const [isEncrypted, isCompressed] = [encryption?.enabled ?? false, compression?.enabled ?? false];
+  const isEncrypted = encryption?.enabled ?? false;
+  const isCompressed = compression?.enabled ?? false;
   return {
     hostNetwork: network.hostNetwork === true || network.provider === "host",
     ipFamily: network.ipFamily ?? "IPv4",

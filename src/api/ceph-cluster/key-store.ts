@@ -43,10 +43,8 @@ export function keyStoreOf(kms: Kms): KeyStore {
   const problems = vaultProblems(get, kms?.tokenSecretName ?? "");
   if (problems.length > 0) return { type: "unusable", problems };
   const trimmed = (path: string) => path.replaceAll(/^\/+|(?<!\/)\/+$/g, "");
-  const [version, usesAccount] = [
-    versions[get("VAULT_BACKEND")],
-    get("VAULT_AUTH_METHOD") === "kubernetes",
-  ];
+  const version = versions[get("VAULT_BACKEND")];
+  const usesAccount = get("VAULT_AUTH_METHOD") === "kubernetes";
   return {
     type: "vault",
     settings: {

@@ -53,10 +53,8 @@ export function layoutOf(configs: readonly OsdConfig[]): OsdLayout | undefined {
   // an empty one takes back that of the node
   const [metadataDevice = ""] = valuesOf("metadataDevice", configs);
   if (metadataDevice === "") return isEncrypted ? { isEncrypted } : undefined;
-  const [databaseMiB, walMiB] = [
-    Number(valueOf("databaseSizeMB", configs)),
-    Number(valueOf("walSizeMB", configs)),
-  ];
+  const databaseMiB = Number(valueOf("databaseSizeMB", configs));
+  const walMiB = Number(valueOf("walSizeMB", configs));
   return {
     ...(isEncrypted && { isEncrypted }),
     metadataDevice,

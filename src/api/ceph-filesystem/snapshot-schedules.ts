@@ -77,7 +77,8 @@ export function mirroringProblems({ spec }: CephFilesystem): SpecProblem[] {
   };
   const absolute = "it must begin with /";
   for (const [index, schedule] of (spec.mirroring?.snapshotSchedules ?? []).entries()) {
-    const [field, { path, interval, startTime }] = [`snapshotSchedules[${index}]`, schedule];
+    const field = `snapshotSchedules[${index}]`;
+    const { path, interval, startTime } = schedule;
     check(pathOf(schedule).startsWith("/"), `${field}.path`, path, absolute);
     check(
       /^[1-9]\d{0,5}[mhdwMy]$/.test(interval ?? ""),
@@ -93,7 +94,8 @@ export function mirroringProblems({ spec }: CephFilesystem): SpecProblem[] {
     );
   }
   for (const [index, retention] of (spec.mirroring?.snapshotRetention ?? []).entries()) {
-    const [field, { path, duration }] = [`snapshotRetention[${index}]`, retention];
+    const field = `snapshotRetention[${index}]`;
+    const { path, duration } = retention;
     check(pathOf(retention).startsWith("/"), `${field}.path`, path, absolute);
     check(
       countsOf(duration) !== undefined,

@@ -38,8 +38,16 @@ export function nodeIdOf(server: string): string {
 
 /** Ganesha's log levels, from the quietest. */
 export const logLevels: readonly string[] = [
-  ...["NIV_NULL", "NIV_FATAL", "NIV_MAJ", "NIV_CRIT", "NIV_WARN"],
-  ...["NIV_EVENT", "NIV_INFO", "NIV_DEBUG", "NIV_MID_DEBUG", "NIV_FULL_DEBUG"],
+  "NIV_NULL",
+  "NIV_FATAL",
+  "NIV_MAJ",
+  "NIV_CRIT",
+  "NIV_WARN",
+  "NIV_EVENT",
+  "NIV_INFO",
+  "NIV_DEBUG",
+  "NIV_MID_DEBUG",
+  "NIV_FULL_DEBUG",
 ];
 
 /** The log level of the servers by its full name: `NIV_DEBUG` for `debug`. */

@@ -67,17 +67,15 @@ describe("the CustomResourceDefinition of CephCluster", () => {
     expect(
       crdOf(clusterCrd).spec.versions[0]?.additionalPrinterColumns.map((column) => column.name),
     ).toEqual([
-      ...[
-        "DataDirHostPath",
-        "MonCount",
-        "Age",
-        "Phase",
-        "Message",
-        "Health",
-        "External",
-        "FSID",
-        "Ready",
-      ],
+      "DataDirHostPath",
+      "MonCount",
+      "Age",
+      "Phase",
+      "Message",
+      "Health",
+      "External",
+      "FSID",
+      "Ready",
     ]);
   });
 

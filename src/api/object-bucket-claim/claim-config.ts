@@ -70,7 +70,8 @@ export async function configProblems(
       ? undefined
       : await import("./documents.ts");
   return claimFields.flatMap((name): SpecProblem[] => {
-    const [field, text] = [`additionalConfig.${name}`, config[name]];
+    const field = `additionalConfig.${name}`;
+    const text = config[name];
     if (text === undefined) return [];
     const problem = (message: string) => [
       { field, value: text.length > 60 ? `${text.slice(0, 59)}…` : text, message },

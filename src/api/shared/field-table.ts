@@ -51,18 +51,16 @@ function isEnabled(value: unknown, path: readonly string[]): boolean {
  * run.
  */
 const harmful: readonly string[] = [
-  ...[
-    "security",
-    "mirroring",
-    "network",
-    "storage",
-    "replicated",
-    "mon",
-    "external",
-    "csi",
-    "healthCheck",
-    "placement",
-  ],
+  "security",
+  "mirroring",
+  "network",
+  "storage",
+  "replicated",
+  "mon",
+  "external",
+  "csi",
+  "healthCheck",
+  "placement",
 ];
 
 /** Sorts paths: the most harmful first, then by name. */

@@ -28,7 +28,8 @@ const parts =
  */
 export function regexSize(pattern: string): number {
   const starts: number[] = [];
-  let [size, last] = [0, 0];
+  let size = 0;
+  let last = 0;
   for (const [part, least, most] of pattern.matchAll(parts)) {
     // Go allows 1,000 repetitions, and reports more itself
     const times = Math.max(1, Math.min(1000, Number(most || least)));

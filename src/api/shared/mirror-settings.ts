@@ -83,7 +83,8 @@ export function isSameSchedule(
 ): boolean {
   // only Ceph's list has weeks
   const inDays = interval.replace(/^(\d+)w$/, (_, weeks: string) => `${Number(weeks) * 7}d`);
-  const [listed, start] = [timeOf(start_time ?? ""), timeOf(wanted.startTime ?? "")];
+  const listed = timeOf(start_time ?? "");
+  const start = timeOf(wanted.startTime ?? "");
   const by = listed?.hasDate === true ? "inUtc" : "minutes";
   return minutesOf(inDays) === minutesOf(wanted.interval) && listed?.[by] === start?.[by];
 }

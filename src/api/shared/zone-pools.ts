@@ -37,7 +37,8 @@ export function sharesPools({ sharedPools }: ZonePoolsSpec): boolean {
 
 /** Problems of a zone's pools that the schema cannot catch, each with a remedy. */
 export function zonePoolsProblems(spec: ZonePoolsSpec): SpecProblem[] {
-  const [metadata, data] = [givenPool(spec.metadataPool), givenPool(spec.dataPool)];
+  const metadata = givenPool(spec.metadataPool);
+  const data = givenPool(spec.dataPool);
   const problems = [
     ...(metadata ? poolProblems(metadata, "metadataPool.") : []),
     ...(data ? poolProblems(data, "dataPool.") : []),

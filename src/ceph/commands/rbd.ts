@@ -25,16 +25,17 @@ export interface RbdContents {
  * removes a namespace.
  */
 const leftovers: readonly string[] = [
-  ...[
-    "rbd_info",
-    "rbd_children",
-    "rbd_task",
-    "rbd_group_directory",
-    "rbd_trash_purge_schedule",
-    "rbd_mirror_snapshot_schedule",
-  ],
-  ...["rbd_mirroring", "rbd_mirror_leader"],
-  ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
+  "rbd_info",
+  "rbd_children",
+  "rbd_task",
+  "rbd_group_directory",
+  "rbd_trash_purge_schedule",
+  "rbd_mirror_snapshot_schedule",
+  "rbd_mirroring",
+  "rbd_mirror_leader",
+  "csi.volumes.default",
+  "csi.snaps.default",
+  "csi.groups.default",
 ];
 
 /** Runs a command as a client of a pool. */

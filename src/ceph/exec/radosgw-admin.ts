@@ -35,10 +35,8 @@ export function radosgwAdminCall(
   { user, key, monHost }: CephIdentity,
   { prefix, ...options }: CephCommand,
 ): { readonly command: readonly string[]; readonly env: Readonly<Record<string, string>> } {
-  const [shown, hidden] = [
-    [`--name=${user}`, `--mon-host=${monHost}`, ...quietly],
-    [`--key=${key}`],
-  ];
+  const shown = [`--name=${user}`, `--mon-host=${monHost}`, ...quietly];
+  const hidden = [`--key=${key}`];
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || value === false) continue;
     const word = value === true ? `--${name}` : `--${name}=${String(value)}`;

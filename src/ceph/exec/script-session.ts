@@ -30,7 +30,8 @@ export function openScriptSession(
   place: { readonly namespace: string; readonly pod: string },
 ): ScriptSession {
   const waiting = new Map<unknown, Waiting>();
-  let [lastId, isRetired] = [0, false];
+  let lastId = 0;
+  let isRetired = false;
   let ended: string | undefined;
   const session = open(
     { ...place, container: "mon", command: commandFor(script) },

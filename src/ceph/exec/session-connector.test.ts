@@ -97,13 +97,14 @@ describe("the exec transport", () => {
 
     expect(sessions[0]?.requests).toEqual([
       {
-        ...{ id: 1, user: "client.admin", key: "SECRET", monHost: "[v2:10.0.0.1:3300]" },
-        ...{
-          command: '{"format":"json","prefix":"auth import"}',
-          input: "[client.a]",
-          target: { type: "osd", id: 3 },
-          timeoutSeconds: 3,
-        },
+        id: 1,
+        user: "client.admin",
+        key: "SECRET",
+        monHost: "[v2:10.0.0.1:3300]",
+        command: '{"format":"json","prefix":"auth import"}',
+        input: "[client.a]",
+        target: { type: "osd", id: 3 },
+        timeoutSeconds: 3,
       },
     ]);
     expect(sessions).toMatchObject([{ program: script, target: { command: commandFor(script) } }]);

@@ -18,9 +18,13 @@ export const toolCommand = (line: readonly string[]): string[] => [
  */
 export function toolRequest({ fsid, monHost, key }: CephIdentity, hasInput: boolean): string {
   const options = [
-    ...[`fsid = ${fsid}`, `mon_host = ${monHost}`, `key = ${key}`],
+    `fsid = ${fsid}`,
+    `mon_host = ${monHost}`,
+    `key = ${key}`,
     // no files of the daemon that owns the container
-    ...["keyring = /dev/null", 'admin_socket = ""', 'log_file = ""'],
+    "keyring = /dev/null",
+    'admin_socket = ""',
+    'log_file = ""',
     // without a quorum, a program would be silent for five minutes
     "client_mount_timeout = 30",
   ];

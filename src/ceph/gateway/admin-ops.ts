@@ -11,7 +11,8 @@ export interface RgwQuota {
 
 /** The quota with these limits; disabled without any. */
 export function quotaOf(maxBytes = -1, maxObjects = -1): RgwQuota {
-  const [size, objects] = [Math.max(-1, maxBytes), Math.max(-1, maxObjects)];
+  const size = Math.max(-1, maxBytes);
+  const objects = Math.max(-1, maxObjects);
   return { enabled: size >= 0 || objects >= 0, max_size: size, max_objects: objects };
 }
 

@@ -47,12 +47,10 @@ export function loadRados(library = "librados.so.2"): Rados {
     input: string,
   ): Promise<CephAnswer> => {
     const bytes = Buffer.from(input);
-    const [outbuf, outbuflen, outs, outslen]: [unknown[], number[], unknown[], number[]] = [
-      [null],
-      [0],
-      [null],
-      [0],
-    ];
+    const outbuf: unknown[] = [null];
+    const outbuflen: number[] = [0];
+    const outs: unknown[] = [null];
+    const outslen: number[] = [0];
     const ret = await inBackground<number>(call, [
       ...leading,
       [json],

@@ -53,7 +53,8 @@ async function scene() {
   const folder = mkdtempSync(join(top, "scene-"));
   const key = `${folder}.key`;
   const publicKey = await writeNewKey(key);
-  const [said, written]: [string[], Uint8Array[]] = [[], []];
+  const said: string[] = [];
+  const written: Uint8Array[] = [];
   const output = {
     say: (line: string) => void said.push(line),
     write: async (file: Uint8Array) => void written.push(file),
@@ -285,7 +286,8 @@ describe("a backup's file", () => {
     },
   );
 
-  const [whole, keyFile] = [readFileSync(released.file), readFileSync(released.key, "utf8")];
+  const whole = readFileSync(released.file);
+  const keyFile = readFileSync(released.key, "utf8");
   const encrypted = (content: Uint8Array | string) => {
     const encrypter = new Encrypter();
     encrypter.addRecipient(/age1\S+/.exec(keyFile)?.[0] ?? "");

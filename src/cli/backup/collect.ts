@@ -84,10 +84,8 @@ export async function collectBackup(
       `CephCluster ${cluster.metadata.name} is external; back it up where its mons run`,
     );
   const secret = await kube.get(Secret, { namespace, name: names.identity });
-  const [identity, access] = [
-    secret && identityOf(secret),
-    await cephIdentity(kube, namespace, []),
-  ];
+  const identity = secret && identityOf(secret);
+  const access = await cephIdentity(kube, namespace, []);
   if (identity === undefined || access === undefined)
     throw new SettingsError(
       `CephCluster ${cluster.metadata.name} has no identity or no mons; its status says why`,
@@ -97,7 +95,8 @@ export async function collectBackup(
   const maps = await mapsOf(ceph);
   const { values, binaryKeys } = await configKeyDump(ceph);
   const content = {
-    ...({ format: "jackdaw-backup", version: 1 } as const),
+    format: "jackdaw-backup" as const,
+    version: 1 as const,
     created: new Date(clock.now()).toISOString(),
     createdBy: `jackdaw ${version}`,
     namespace,

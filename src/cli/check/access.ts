@@ -109,7 +109,8 @@ function boundIn(objects: readonly RbacObject[], namespace: string): Access[] {
  * needs `escalate` and `bind`.
  */
 export function installerAccess(namespace: string): Access[] {
-  const [rbac, verbs] = [["rbac.authorization.k8s.io"], ["create", "patch"]];
+  const rbac = ["rbac.authorization.k8s.io"];
+  const verbs = ["create", "patch"];
   const everywhere = [
     { apiGroups: ["apiextensions.k8s.io"], resources: ["customresourcedefinitions"], verbs },
     { apiGroups: rbac, resources: ["clusterroles"], verbs: [...verbs, "escalate", "bind"] },

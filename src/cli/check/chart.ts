@@ -148,15 +148,11 @@ export function objectsOfRelease(
 }
 
 function clusterSpecOf(values: Written, isPartial: boolean): Written {
-  const [image, monitoring, spec] = [
-    values.at("cephImage"),
-    values.at("monitoring"),
-    values.at("cephClusterSpec"),
-  ];
-  const [repository, tag] = [
-    image.at("repository").text || defaults.cephImage.repository,
-    image.at("tag").text,
-  ];
+  const image = values.at("cephImage");
+  const monitoring = values.at("monitoring");
+  const spec = values.at("cephClusterSpec");
+  const repository = image.at("repository").text || defaults.cephImage.repository;
+  const tag = image.at("tag").text;
   const isWhole = tag === "" && /[:@][^/]*$/.test(repository);
   const cephVersion = {
     image: new Written(
@@ -227,7 +223,8 @@ function classesOf(values: Written, namespace: string): Written[] {
         ),
       ];
     });
-  const [rbd, clusterID] = [`${prefix}.rbd.csi.ceph.com`, namespace];
+  const rbd = `${prefix}.rbd.csi.ceph.com`;
+  const clusterID = namespace;
   return [
     ...classes("cephBlockPools", rbd, (pool) => ({ pool, clusterID })),
     ...classes("cephECBlockPools", rbd, (name, entry) => ({
@@ -281,7 +278,8 @@ export function valueFindings(
         search(each, type.each ?? { is: "any" }, `${path}[${index}]`),
       );
     return Object.entries(type.is === "group" ? written.fields : {}).flatMap(([key, each]) => {
-      const [known, field] = [typeOfField(type, key), `${path}${path && "."}${key}`];
+      const known = typeOfField(type, key);
+      const field = `${path}${path && "."}${key}`;
       if (known !== undefined) return search(each, known, field);
       const similar = similarName(key, Object.keys(type.fields ?? {}));
       // a value inserted in the middle of cephClusterSpec adopts the fields after it; but any part

@@ -266,7 +266,8 @@ describe("the files to check", () => {
   });
 
   test("may be a link to nothing or a huge file, unless the user names them", async () => {
-    const [top, noFile] = [join(folder, "odd"), "a link that leads to no file"];
+    const top = join(folder, "odd");
+    const noFile = "a link that leads to no file";
     mkdirSync(top);
     symlinkSync("none", join(top, "link.yaml"));
     symlinkSync("/dev/null", join(top, "device.yaml"));

@@ -53,7 +53,8 @@ export async function checkObject(
   question: Question,
 ): Promise<FieldFinding[] | undefined> {
   const { resources, operator, completeness } = question;
-  const [apiVersion, kind] = [object.at("apiVersion").value, object.at("kind").text];
+  const apiVersion = object.at("apiVersion").value;
+  const kind = object.at("kind").text;
   const wrong = (
     field: "apiVersion" | "kind",
     remedy: string,
@@ -109,7 +110,8 @@ async function checkFields(
   // SOPS removes its record when it decrypts
   const { sops: _, ...given } = fieldsOf(written.value);
   const { stored, ...found } = inspectCustom(resource, given);
-  const [parts, open] = [new Map(partsOf(written)), unknownPaths(written)];
+  const parts = new Map(partsOf(written));
+  const open = unknownPaths(written);
   // the directives of a patch begin with $
   const unknown = found.unknown
     .filter((field) => !isUnknown(field) && !(completeness === "partial" && /(^|\.)\$/.test(field)))
@@ -212,10 +214,8 @@ function keptMisspellings(
       keptMisspellings(schema.items, item, `${path}[${index}]`),
     );
   return [...written.children].flatMap(([key, child]): FieldFinding[] => {
-    const [field, inner] = [
-      `${path}${path && "."}${key}`,
-      schema.properties?.[key] ?? schema.additionalProperties,
-    ];
+    const field = `${path}${path && "."}${key}`;
+    const inner = schema.properties?.[key] ?? schema.additionalProperties;
     if (inner !== undefined) return keptMisspellings(inner, child, field);
     const similar = schema["x-kubernetes-preserve-unknown-fields"]
       ? similarName(key, Object.keys(schema.properties ?? {}))

@@ -61,10 +61,8 @@ const components: readonly string[] = [
 export function misspelledComponents(spec: Written): FieldFinding[] {
   return mapsByComponent.flatMap((map) =>
     Object.keys(spec.at(map).fields).flatMap((key) => {
-      const [field, meant] = [
-        `spec.${map}.${key}`,
-        components.includes(key) ? undefined : similarName(key, components),
-      ];
+      const field = `spec.${map}.${key}`;
+      const meant = components.includes(key) ? undefined : similarName(key, components);
       return meant === undefined
         ? []
         : [warning("effect", field, `${field} has no effect; write ${meant}`)];
@@ -84,7 +82,8 @@ const warning = (type: FieldFinding["type"], field: string, message: string): Fi
  * other ways than Ceph does.
  */
 function versionFindings(cephVersion: Written, operator: Operator): FieldFinding[] {
-  const [field, image] = ["spec.cephVersion.image", cephVersion.at("image").text];
+  const field = "spec.cephVersion.image";
+  const image = cephVersion.at("image").text;
   const [, major, minor = "2", extra] =
     /(?:^|\/)ceph:v(\d+)(?:\.(\d+)(?:\.(\d+))?)?(?:-\d{8})?(?:@|$)/.exec(image) ?? [];
   const version = parseCephVersion(`${major}.${minor}.${extra ?? 0}`);

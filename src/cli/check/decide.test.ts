@@ -72,12 +72,16 @@ async function kubernetes() {
     wrap?: (kube: Kube) => Kube;
   } = {}) => {
     const credentials = {
-      ...{ server: server.url, namespace, tls: async () => ({}), refresh: () => {} },
+      server: server.url,
+      namespace,
+      tls: async () => ({}),
+      refresh: () => {},
       headers: async () => (user === undefined ? {} : { "impersonate-user": user }),
       kubeConfig: () => Promise.reject(new Error("not needed")),
     };
     const options = { credentials, clock: systemClock, log: silentLogger, userAgent: "test" };
-    const [kube, reader] = [createHttpKube(options), createTextReader(options)];
+    const kube = createHttpKube(options);
+    const reader = createTextReader(options);
     closers.unshift(
       () => kube.close(),
       () => reader.close(),
@@ -407,7 +411,8 @@ describe("the check of an installation", () => {
       const message = "0/3 nodes are available: 3 Insufficient memory.";
       const pods = [...running, ...waiting].map((line, index) => {
         const [type = "", memory = "", node = ""] = line.split(" ");
-        const [isApp, runs] = [type === "app", index < running.length];
+        const isApp = type === "app";
+        const runs = index < running.length;
         const containers = [{ name: type, resources: { requests: { memory } } }];
         const place = runs
           ? { nodeName: node }

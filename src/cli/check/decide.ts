@@ -159,11 +159,9 @@ function rookAlone({ operators }: Installation): readonly Verdict[] {
 }
 
 function stateOfOperator(deployment: Deployment): Verdict {
-  const [namespace, { name }, { spec, status }] = [
-    namespaceOf(deployment),
-    deployment.metadata,
-    deployment,
-  ];
+  const namespace = namespaceOf(deployment);
+  const { name } = deployment.metadata;
+  const { spec, status } = deployment;
   const kubectl = `kubectl -n ${namespace}`;
   if (spec?.replicas === 0)
     return failed(
@@ -362,7 +360,8 @@ const unprotected = "ceph.rook.io/unprotected";
 
 function drivers(seen: Installation): readonly Verdict[] {
   const { namespace } = seen;
-  const [all, objects] = [need(seen.nodes), need(seen.drivers)];
+  const all = need(seen.nodes);
+  const objects = need(seen.drivers);
   const classes = need(seen.clusters).flatMap(({ metadata }) =>
     classesOf(need(seen.classes), metadata.namespace),
   );
@@ -464,7 +463,8 @@ function kernels(seen: Installation): readonly Verdict[] {
 }
 
 function nodes(seen: Installation): readonly Verdict[] {
-  const [all, clusters] = [need(seen.nodes), need(seen.clusters)];
+  const all = need(seen.nodes);
+  const clusters = need(seen.clusters);
   if (clusters.length === 0)
     return [seen.judgedFor === "rook" ? ok("no CephCluster needs them yet") : roomForCluster(seen)];
   const problems = clusters.flatMap((cluster) => {

@@ -38,7 +38,8 @@ export function classFindings(
   )
     return undefined;
   const lacking = (key: string, what: string, names: readonly string[]): FieldFinding[] => {
-    const [field, { text }] = [`parameters.${key}`, parameters.at(key)];
+    const field = `parameters.${key}`;
+    const { text } = parameters.at(key);
     if (text === "" || names.includes(text) || [text, ...names].some(isUnknown)) return [];
     const others = names.length === 0 ? "" : `; they have ${saySome([...new Set(names)])}`;
     const message = `${field} is ${JSON.stringify(text)}, but these files have no such ${what}, so claims would stay Pending${others}`;

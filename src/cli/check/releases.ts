@@ -90,7 +90,8 @@ export function releasesIn(document: Written, repository: Repository): Release[]
       .at("helmCharts")
       .items.filter((chart) => isChart(chart.at("name")))
       .map((chart) => {
-        const [first, more] = [chart.at("valuesFile"), chart.at("additionalValuesFiles").items];
+        const first = chart.at("valuesFile");
+        const more = chart.at("additionalValuesFiles").items;
         const layers = [
           ...(first.text ? inFile(first) : []),
           chart.at("valuesInline"),
@@ -142,7 +143,8 @@ function hasChartOfFlux(spec: Written, repository: Repository): boolean {
  * name, the nearest counts.
  */
 function valuesFrom(reference: Written, repository: Repository): readonly Layer[] {
-  const [kind, name] = [reference.at("kind").text, reference.at("name").text];
+  const kind = reference.at("kind").text;
+  const name = reference.at("name").text;
   const key = reference.at("valuesKey").text || "values.yaml";
   const written = objectsNamed(kind, name, repository).map((object) => ({
     place: object.place,
@@ -185,7 +187,8 @@ function valuesOfArgo(helm: Written, repository: Repository): Layer[] {
 
 /** As `helm --set` reads it. */
 function valuesOfParameter(parameter: Written): Layer {
-  const [name, { text, value, place }] = [parameter.at("name").text, parameter.at("value")];
+  const name = parameter.at("name").text;
+  const { text, value, place } = parameter.at("value");
   if (/[[\\]/.test(name) || text.startsWith("{"))
     return { ...place, message: `the parameter ${name}` };
   const isTyped =

@@ -93,10 +93,8 @@ export function shortagesOf(around: Surroundings, profile: Size): Shortage[] {
   const pods = around.pods.filter(
     (pod) => !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined,
   );
-  const [fitOf, fitWithProfile] = [
-    fitsAmong(around.nodes, pods),
-    fitsAmong(around.nodes, pods.map(shrink)),
-  ];
+  const fitOf = fitsAmong(around.nodes, pods);
+  const fitWithProfile = fitsAmong(around.nodes, pods.map(shrink));
   const shortageOf = (pod: Stored<Pod>): Shortage | undefined => {
     const runsOn = pod.spec?.nodeName;
     const others = around.nodes.filter(({ metadata }) => metadata.name !== runsOn);
@@ -155,7 +153,8 @@ function fitsAmong(
 ): (pod: Pod, node: Stored<Node>) => Misfit | undefined {
   const fits = new Map<string, PodFit>();
   return (pod, node) => {
-    const [namespace, priority] = [namespaceOf(pod), priorityOf(pod)];
+    const namespace = namespaceOf(pod);
+    const priority = priorityOf(pod);
     const staying = () => pods.filter((each) => priorityOf(each) >= priority);
     const fit = fits.get(`${namespace} ${priority}`) ?? podFit(namespace, nodes, staying());
     fits.set(`${namespace} ${priority}`, fit);

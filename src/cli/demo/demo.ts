@@ -58,7 +58,8 @@ export async function runDemo(
   const screen = createScreen(out);
   const seconds = () => (monotonicMs(clock) - startedAt) / 1000;
   const connect = await connectorOf(cluster, clock);
-  const [http, requests] = [connect(), { all: 0, writes: 0 }];
+  const http = connect();
+  const requests = { all: 0, writes: 0 };
   const end = endingWith(stop);
 
   screen.say(introduction(options, cluster));
@@ -252,7 +253,8 @@ const thisProgram = isSingleProgram
   : `"${process.execPath}" "${process.argv[1] ?? ""}"`;
 
 function whatToTry({ kubeconfig }: EmbeddedCluster, { nodes }: DemoOptions): string {
-  const [second, last] = [`node${Math.min(2, nodes)}`, `node${nodes}`];
+  const second = `node${Math.min(2, nodes)}`;
+  const last = `node${nodes}`;
   return `
 Watch it in another terminal:
   export KUBECONFIG=${kubeconfig}

@@ -60,7 +60,8 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
       ...before.metadata.annotations,
       ...object.metadata.annotations,
     })) {
-      const [was, is] = [before.metadata.annotations?.[key], object.metadata.annotations?.[key]];
+      const was = before.metadata.annotations?.[key];
+      const is = object.metadata.annotations?.[key];
       if (key.startsWith("sim.jackdaw.dev/") && was !== is)
         tell({
           about: "node",

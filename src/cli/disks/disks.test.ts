@@ -34,7 +34,8 @@ test("the list has each OSD and why a disk is unused, also while Ceph is silent,
     command: () => Promise.reject(new CephError("timedOut", "osd dump", "no answer")),
     close: async () => {},
   };
-  const [seen, unseen] = [await observe(world.sim.ceph.admin("rook-ceph")), await observe(silent)];
+  const seen = await observe(world.sim.ceph.admin("rook-ceph"));
+  const unseen = await observe(silent);
 
   expect(linesOf(seen)).toEqual([
     "NODE   DEVICE  OSD  CLASS   SIZE  USE  STATE  MODEL AND SERIAL",
@@ -60,7 +61,12 @@ test("the list has each OSD and why a disk is unused, also while Ceph is silent,
 test("a thousand OSDs fit in 80 columns, by node, each with the serial number of its data's disk", () => {
   const ids = Array.from({ length: 1000 }, (_, id) => id);
   const world = {
-    ...{ deployments: [], jobs: [], pods: [], skips: [], tree: undefined, silence: undefined },
+    deployments: [],
+    jobs: [],
+    pods: [],
+    skips: [],
+    tree: undefined,
+    silence: undefined,
     dump: {
       osds: ids.map((osd) => ({
         osd,
@@ -71,13 +77,11 @@ test("a thousand OSDs fit in 80 columns, by node, each with the serial number of
     },
     use: ids.map((id) => ({ id, kb: (id % 2) * 2 ** 32, kb_used: 2 ** 31 })),
     metadata: ids.map((id) => ({
-      ...{
-        id,
-        hostname: `storage-${id % 100}`,
-        bluestore_bdev_size: String(2 ** 42),
-        bluestore_bdev_devices: "sdb",
-        bluefs_db_devices: "nvme0n1",
-      },
+      id,
+      hostname: `storage-${id % 100}`,
+      bluestore_bdev_size: String(2 ** 42),
+      bluestore_bdev_devices: "sdb",
+      bluefs_db_devices: "nvme0n1",
       device_ids: `nvme0n1=Samsung_SSD_980_S64ANS0T,sdb=ST4000NM_ZC${id}`,
     })),
   } as unknown as DiskWorld;

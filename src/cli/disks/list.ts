@@ -54,14 +54,14 @@ export function usedDisks({
   const byId = <T extends { readonly id: number }>(all: readonly T[]) =>
     new Map(all.map((it) => [it.id, it]));
   const deployed = byId(deployments.flatMap((it) => osdOfDeployment(it) ?? []));
-  const [reports, uses, leaves] = [
-    byId(metadata),
-    byId(use),
-    byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])]),
-  ];
+  const reports = byId(metadata);
+  const uses = byId(use);
+  const leaves = byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])]);
   const entries = new Map(dump?.osds.map((it) => [it.osd, it]));
   const disks = [...new Set([...deployed.keys(), ...entries.keys()])].map((osd): UsedDisk => {
-    const [placed, report, used] = [deployed.get(osd), reports.get(osd), uses.get(osd)];
+    const placed = deployed.get(osd);
+    const report = reports.get(osd);
+    const used = uses.get(osd);
     const { bluestore_bdev_devices: data, bluefs_db_devices: database } = report ?? {};
     return {
       osd,

@@ -76,7 +76,8 @@ async function observeWithLogs(
  * inspection
  */
 function disksOn(nodes: readonly string[], world: DiskWorld) {
-  const [used, unused] = [usedDisks(world), unusedDisks(world)];
+  const used = usedDisks(world);
+  const unused = unusedDisks(world);
   const known = new Set([
     ...[...used, ...unused].map(({ node }) => node),
     ...world.jobs.map((job) => boundTo(job)),

@@ -16,14 +16,14 @@ const objectsIn = (text: string) =>
 
 // the real CRDs take seconds to parse; src/main.test.ts prints them
 const files = {
-  ...{
-    bucketClaims: textOf("bucket-claims"),
-    common: textOf("common"),
-    csi: textOf("csi"),
-    operator: textOf("operator"),
-  },
-  ...{ fencing: textOf("fencing"), protection: textOf("protection") },
-  ...{ crds: "kind: CephCrds\n", csiCrds: "kind: CsiCrds\n" },
+  bucketClaims: textOf("bucket-claims"),
+  common: textOf("common"),
+  csi: textOf("csi"),
+  operator: textOf("operator"),
+  fencing: textOf("fencing"),
+  protection: textOf("protection"),
+  crds: "kind: CephCrds\n",
+  csiCrds: "kind: CsiCrds\n",
 };
 const read = (args: readonly string[]) =>
   readManifestOptions(readFlags(commands.manifests, args).flags);

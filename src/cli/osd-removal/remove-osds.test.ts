@@ -8,7 +8,8 @@ import { osdDump } from "../../ceph/commands/osd.ts";
 import { Deployment } from "../../kube/kinds.ts";
 import { type RemovalTools, removeOsds } from "./remove-osds.ts";
 
-const [namespace, name] = ["rook-ceph", "rook-ceph-osd-1"];
+const namespace = "rook-ceph";
+const name = "rook-ceph-osd-1";
 const identity = { namespace, fsid: "", monHost: "", user: "client.admin", key: "" };
 
 describe("rook ceph osd remove", () => {

@@ -18,7 +18,8 @@ export async function runOsdRemoval(
   signal: AbortSignal,
 ): Promise<number> {
   const options = readRemovalOptions(flags, env, contentOf);
-  const [clock, log] = [systemClock, silentLogger];
+  const clock = systemClock;
+  const log = silentLogger;
   const credentials = await loadCredentials({ env, clock, prefersServiceAccount: true });
   const kube = createHttpKube({ credentials, clock, log, userAgent: `jackdaw/${version}` });
   const connector = createRadosConnector({ clock, log });

@@ -23,9 +23,11 @@ const uninteresting: ReadonlySet<string> = new Set([
  * @example fieldChanges({ spec: { a: 1 } }, { spec: { a: 2 } }) // [{ field: "spec.a", from: 1, to: 2 }]
  */
 export function fieldChanges(before: object, after: object): FieldChange[] {
-  const [old, now] = [leavesOf(before), leavesOf(after)];
+  const old = leavesOf(before);
+  const now = leavesOf(after);
   return [...new Set([...old.keys(), ...now.keys()])].flatMap((field) => {
-    const [from, to] = [old.get(field), now.get(field)];
+    const from = old.get(field);
+    const to = now.get(field);
     if (JSON.stringify(from) === JSON.stringify(to)) return [];
     return [
       { field, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) },

@@ -53,18 +53,19 @@ const daemons = [
 
 const planIn = (world: CrashWorld, more: Partial<PlanOptions> = {}): Promise<Plan> =>
   makePlan({
-    ...{
-      kube: world.kube,
-      connector: world.sim.ceph,
-      now: world.clock.now(),
-      random: (count) => new Uint8Array(count).fill(1),
-    },
-    ...{ operatorNamespace: namespace, deviceIntervalMs: 0, ...more },
+    kube: world.kube,
+    connector: world.sim.ceph,
+    now: world.clock.now(),
+    random: (count) => new Uint8Array(count).fill(1),
+    operatorNamespace: namespace,
+    deviceIntervalMs: 0,
+    ...more,
   });
 
 /** The world's Ceph, which does not answer these commands. */
 const silentOn = (world: CrashWorld, prefixes: RegExp): CephConnector => ({
-  ...{ release: async () => {}, close: async () => {} },
+  release: async () => {},
+  close: async () => {},
   connect: (identity) => ({
     close: async () => {},
     command: (command, options) =>
@@ -102,7 +103,10 @@ describe("a plan", () => {
       restarts: made.restarts,
       unknown: made.unknown,
     }).toEqual({
-      ...{ objects: [], commands: [], restarts: [], unknown: [] },
+      objects: [],
+      commands: [],
+      restarts: [],
+      unknown: [],
     });
     expect(exitCodeOf(made)).toBe(0);
     expect(explainPlan(made)).toBe(
@@ -344,13 +348,12 @@ test("a plan takes over the Secret and the ConfigMap of Rook's claim in an appli
     await kube.mergePatch(kind, key, { metadata: { finalizers: ["objectbucket.io/finalizer"] } });
 
   const made = await makePlan({
-    ...{
-      kube,
-      connector: world.ceph,
-      now: world.clock.now(),
-      random: (count) => new Uint8Array(count).fill(1),
-    },
-    ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
+    kube,
+    connector: world.ceph,
+    now: world.clock.now(),
+    random: (count) => new Uint8Array(count).fill(1),
+    operatorNamespace: namespace,
+    deviceIntervalMs: 0,
   });
 
   const fields = [{ field: "metadata.finalizers[0]", from: "objectbucket.io/finalizer" }];
@@ -410,7 +413,9 @@ describe("a plan for a cluster of one mon", () => {
 
   test("names options from Secrets without their values", async () => {
     world.user.create(Secret, {
-      ...{ apiVersion: "v1", kind: "Secret", metadata: { namespace, name: "options" } },
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { namespace, name: "options" },
       data: { contact: Buffer.from("hidden").toString("base64") },
     });
     setClusterSpec(world, {

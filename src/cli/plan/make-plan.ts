@@ -334,20 +334,18 @@ function dependenciesFor(
   };
   const kube = asStored({ ...copy, ...reader });
   return {
-    ...{
-      kube,
-      live: kube,
-      connector,
-      clock,
-      random,
-      daemonTypes,
-      wantedDaemons,
-      dependentKinds,
-      operatorNamespace,
-      deviceIntervalMs,
-      hostAccess,
-      claimFields,
-    },
+    kube,
+    live: kube,
+    connector,
+    clock,
+    random,
+    daemonTypes,
+    wantedDaemons,
+    dependentKinds,
+    operatorNamespace,
+    deviceIntervalMs,
+    hostAccess,
+    claimFields,
     hasCsi: () =>
       Promise.resolve(copied.has(`${CephConnection.apiVersion}/${CephConnection.plural}`)),
     events,

@@ -16,11 +16,9 @@ test("a plan uses the settings in the operator's ConfigMap, and its own way to C
   expect(await settings()).toMatchObject({ hostAccess: { privileged: false } });
 
   await kube.create(ConfigMap, {
-    ...{
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: { namespace: "rook-ceph", name: configName },
-    },
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace: "rook-ceph", name: configName },
     data: { ROOK_HOSTPATH_REQUIRES_PRIVILEGED: "true", JACKDAW_CEPH_TRANSPORT: "librados" },
   });
 
@@ -42,11 +40,9 @@ test("a plan names the settings that are invalid or without effect, and the oper
     );
   expect(await warnings()).toEqual([]);
   await kube.create(ConfigMap, {
-    ...{
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: { namespace: "rook-ceph", name: configName },
-    },
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { namespace: "rook-ceph", name: configName },
     data: {
       ROOK_DISCOVER_DEVICES_INTERVAL: "600",
       ROOK_ENFORCE_HOST_NETWORK: "false",
@@ -54,12 +50,12 @@ test("a plan names the settings that are invalid or without effect, and the oper
     },
   });
   const variables = {
-    ...{
-      ROOK_HOSTPATH_REQUIRES_PRIVILEGED: "true",
-      ROOK_CUSTOM_HOSTNAME_LABEL: "slot",
-      ROOK_ENFORCE_HOST_NETWORK: "true",
-    },
-    ...{ ROOK_CURRENT_NAMESPACE_ONLY: "false", ROOK_LOG_LEVEL: "DEBUG", TZ: "UTC" },
+    ROOK_HOSTPATH_REQUIRES_PRIVILEGED: "true",
+    ROOK_CUSTOM_HOSTNAME_LABEL: "slot",
+    ROOK_ENFORCE_HOST_NETWORK: "true",
+    ROOK_CURRENT_NAMESPACE_ONLY: "false",
+    ROOK_LOG_LEVEL: "DEBUG",
+    TZ: "UTC",
   };
   const labels = { app: "rook-ceph-operator" };
   const containers = [
@@ -70,11 +66,9 @@ test("a plan names the settings that are invalid or without effect, and the oper
     },
   ];
   await kube.create(Deployment, {
-    ...{
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { namespace: "rook-ceph", name: "rook-ceph-operator" },
-    },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { namespace: "rook-ceph", name: "rook-ceph-operator" },
     spec: {
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers } },

@@ -109,7 +109,12 @@ function createPod(
       ? {}
       : { podIP: before.status.podIP, podIPs: before.status.podIPs }),
     containerStatuses: containers.map(({ name, image = "" }) => ({
-      ...{ name, image, imageID: "", ready: true, started: true, restartCount: 0 },
+      name,
+      image,
+      imageID: "",
+      ready: true,
+      started: true,
+      restartCount: 0,
       state: { running: { startedAt: time } },
     })),
   });

@@ -42,18 +42,14 @@ export async function runPlan(
       try {
         const made = await makePlan({
           onProgress: progressTo(io.stderr),
-          ...{
-            kube,
-            connector,
-            now: clock.now(),
-            random: (count) => randomBytes(count),
-            namespace: settings.watchNamespace,
-          },
-          ...{
-            operatorNamespace: settings.namespace,
-            deviceIntervalMs: settings.deviceIntervalMs,
-            hostAccess: settings.hostAccess,
-          },
+          kube,
+          connector,
+          now: clock.now(),
+          random: (count) => randomBytes(count),
+          namespace: settings.watchNamespace,
+          operatorNamespace: settings.namespace,
+          deviceIntervalMs: settings.deviceIntervalMs,
+          hostAccess: settings.hostAccess,
           claimFields: settings.claimFields,
         });
         const plan = {

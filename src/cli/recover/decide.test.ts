@@ -21,14 +21,17 @@ const osd = (id: number, more: Partial<FoundOsd> = {}) => ({
   ...more,
 });
 const store = (name: string, more: Partial<Located<MonStore>> = {}): Located<MonStore> => ({
-  ...{
-    name,
-    place: "node1",
-    state: "stopped",
-    fsid: "old",
-    mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" },
-  },
-  ...{ version: 900, osdEpoch: 50, osds: mapped, isStretched: false, preparedBy: "", ...more },
+  name,
+  place: "node1",
+  state: "stopped",
+  fsid: "old",
+  mons: { a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" },
+  version: 900,
+  osdEpoch: 50,
+  osds: mapped,
+  isStretched: false,
+  preparedBy: "",
+  ...more,
 });
 const alone = { preparedBy: "this", mons: { d: "10.0.0.1" } };
 const closed = (id: number, more = {}) => ({
@@ -42,23 +45,22 @@ const damaged = [
   { name: "b", place: "node2", state: "stopped", unreadable: "bad checksum" },
 ] as const;
 const usual: Survey = {
-  ...{
-    stores: [store("a")],
-    damaged: [],
-    osds: [osd(0), osd(1)],
-    folders: ["a"],
-    hasOpened: true,
-    encrypted: [],
-    monNode: "node1",
-  },
-  ...{
-    fsid: undefined,
-    otherFsids: [],
-    reachable: [],
-    listed: { count: 0, lastIndex: -1 },
-    recovery: undefined,
-  },
-  ...{ passphrases: {}, full: [], deployed: [], addresses: [] },
+  stores: [store("a")],
+  damaged: [],
+  osds: [osd(0), osd(1)],
+  folders: ["a"],
+  hasOpened: true,
+  encrypted: [],
+  monNode: "node1",
+  fsid: undefined,
+  otherFsids: [],
+  reachable: [],
+  listed: { count: 0, lastIndex: -1 },
+  recovery: undefined,
+  passphrases: {},
+  full: [],
+  deployed: [],
+  addresses: [],
 };
 
 /** The plan in a few words, or the refusal. */
@@ -162,7 +164,8 @@ describe("a store counts only", () => {
     const withDown = (...ids: number[]) => [
       store("a", { osds: mapped.map((each) => ({ ...each, isUp: !ids.includes(each.id) })) }),
     ];
-    const [found, without] = [{ osds: [osd(0)] }, ["osd.1"]];
+    const found = { osds: [osd(0)] };
+    const without = ["osd.1"];
     expect(outcome({ ...found, stores: withDown(0) }, { without, trusted: "mon.b" })).toMatch(
       /--trust mon.a$/,
     );
@@ -186,7 +189,9 @@ describe("a store counts only", () => {
   });
 
   test("if it is not older than the OSDs that are left out, unless others were compared and the user trusts it", () => {
-    const [osds, without, trusted] = [[osd(0), osd(1, { epoch: 51 })], ["osd.1"], "mon.a"];
+    const osds = [osd(0), osd(1, { epoch: 51 })];
+    const without = ["osd.1"];
+    const trusted = "mon.a";
     for (const stores of [[store("a")], quorum])
       expect(outcome({ osds, stores }, { without, mayRebuild: true })).toMatch(
         /osd.1 on node2 has 51; .* DELETES .* --trust mon.a$/,
@@ -201,7 +206,8 @@ describe("a store counts only", () => {
   });
 
   test("if it is rebuilt from the newest map, unless the user trusts it", () => {
-    const [found, without] = [{ osds: [osd(0), osd(1, { epoch: 51 })], stores: [] }, ["osd.1"]];
+    const found = { osds: [osd(0), osd(1, { epoch: 51 })], stores: [] };
+    const without = ["osd.1"];
     expect(outcome(found, { without, trusted: "mon.a" })).toMatch(
       /^a rebuilt store would lack the newer maps of osd.1 .* --trust mon.b$/,
     );

@@ -30,11 +30,9 @@ const objectOf = (
   name: string,
   content: object = {},
 ): SavedObject => ({
-  ...{
-    apiVersion,
-    kind,
-    metadata: { name, ...(namespaced && { namespace }), uid: `former-${name}` },
-  },
+  apiVersion,
+  kind,
+  metadata: { name, ...(namespaced && { namespace }), uid: `former-${name}` },
   ...content,
 });
 const volume = (name: string, more: object = {}) =>
@@ -106,17 +104,13 @@ describe("the recovery of encrypted OSDs without Kubernetes and mon stores", () 
       "client.admin": backup.identity.adminKey,
     });
     expect([...whole.writes.slice(0, 6), whole.writes.at(-1)]).toEqual([
-      ...[
-        pause,
-        "create ConfigMap rook-config-override",
-        "create PersistentVolume pvc-data",
-        "create CephCluster rook-ceph",
-      ],
-      ...[
-        "create CephBlockPool pool",
-        "create StorageClass block",
-        "delete ConfigMap jackdaw-recovery",
-      ],
+      pause,
+      "create ConfigMap rook-config-override",
+      "create PersistentVolume pvc-data",
+      "create CephCluster rook-ceph",
+      "create CephBlockPool pool",
+      "create StorageClass block",
+      "delete ConfigMap jackdaw-recovery",
     ]);
     for (let killAfter = 1; killAfter < whole.writes.length; killAfter += 1) {
       const scene = await disaster();
@@ -253,11 +247,9 @@ describe("a backup of a cluster on claims", () => {
 
     expect((await bindings()).sort()).toEqual(before.sort());
     expect(scene.writes.slice(0, 13).map((write) => write.split(" ")[1])).toEqual([
-      ...[
-        "ConfigMap",
-        ...Array<string>(6).fill("PersistentVolume"),
-        ...Array<string>(6).fill("PersistentVolumeClaim"),
-      ],
+      "ConfigMap",
+      ...Array<string>(6).fill("PersistentVolume"),
+      ...Array<string>(6).fill("PersistentVolumeClaim"),
     ]);
     expect(scene.said).toContainEqual(
       expect.stringContaining("from a copy of mon a on pvc/rook-ceph-mon-a"),
@@ -358,7 +350,8 @@ describe("the objects of a backup", () => {
       ]),
     ).toEqual([
       {
-        ...{ apiVersion: "v1", kind: "PersistentVolume" },
+        apiVersion: "v1",
+        kind: "PersistentVolume",
         metadata: {
           name: "pvc-data",
           annotations: { "pv.kubernetes.io/provisioned-by": "rook-ceph.rbd.csi.ceph.com" },

@@ -156,7 +156,8 @@ export async function otherSecrets(
 ): Promise<OtherSecret[]> {
   const others: OtherSecret[] = [];
   for (const saved of savedOf(backup, Secret)) {
-    const [live, place] = [await kube.get(Secret, keyOf(saved)), placeOf(site, saved)];
+    const live = await kube.get(Secret, keyOf(saved));
+    const place = placeOf(site, saved);
     if (live === undefined || passphraseIn(live) === passphraseIn(saved)) continue;
     const opens = async (passphrase = "") =>
       place !== undefined && (await onNode(place.name, "tryPassphrase", { passphrase })).fits;

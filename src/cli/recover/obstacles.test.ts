@@ -70,10 +70,8 @@ test("a cluster that is shut down needs its start first", async () => {
 test("a rebuild names a dead disk and a file system with two ranks before anything stops", async () => {
   const scene = await withoutStores();
   scene.node("node2").osds = [];
-  const [metadata, spec] = [
-    { namespace, name: "wide" },
-    { metadataPool: {}, dataPools: [{}], metadataServer: { activeCount: 2 } },
-  ];
+  const metadata = { namespace, name: "wide" };
+  const spec = { metadataPool: {}, dataPools: [{}], metadataServer: { activeCount: 2 } };
   await scene.world.kube.create(CephFilesystem, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephFilesystem",
@@ -334,7 +332,8 @@ describe("the command says that mounted volumes do not return", () => {
   });
 
   test("after a lost quorum only if the mon has another address", async () => {
-    const [kept, moved] = [await createRecoveryScene(), await createRecoveryScene()];
+    const kept = await createRecoveryScene();
+    const moved = await createRecoveryScene();
     changeStores(moved, { mons: { a: "203.0.113.1", b: "203.0.113.2", c: "203.0.113.3" } });
     for (const scene of [kept, moved]) await scene.run();
     expect([hints(kept), hints(moved)]).toEqual([

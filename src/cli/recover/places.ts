@@ -76,7 +76,8 @@ export async function claimPlaces(
   for (const group of Map.groupBy(claims, (claim) => monOf(claim) ?? slotOf(claim)).values()) {
     const [first] = group;
     if (first === undefined || group.some((claim) => without.includes(placeName(claim)))) continue;
-    const [name, mon] = [placeName(first), monOf(first)];
+    const name = placeName(first);
+    const mon = monOf(first);
     // most volumes can be attached to only one node
     const nodeName = pods.find((pod) => group.some((claim) => holds(pod, claim)))?.spec?.nodeName;
     const hostname = hostnames.get(nodeName ?? "");

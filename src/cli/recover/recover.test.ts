@@ -158,7 +158,9 @@ test("after a lost quorum, the new mon has the address of the last one, and the 
   await scene.run();
 
   expect(await endOf(scene)).toMatchObject({
-    ...{ endpoints: `d=${address}:6789`, services: [`rook-ceph-mon-d=${address}`], aside: ["c"] },
+    endpoints: `d=${address}:6789`,
+    services: [`rook-ceph-mon-d=${address}`],
+    aside: ["c"],
     stores: [[], [], [{ name: "d", mons: { d: address } }]],
     daemons: ["osd-0", "osd-1", "osd-2"],
   });

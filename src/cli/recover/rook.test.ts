@@ -225,7 +225,8 @@ test("the OSDs restart only if the mon has another address", async () => {
     await scene.world.clock.advance(60_000);
     return (await pods()).filter((uid) => !before.includes(uid)).length;
   };
-  const [kept, moved] = [await underRook(), await underRook()];
+  const kept = await underRook();
+  const moved = await underRook();
   changeStores(moved, { mons: { a: "203.0.113.1", b: "203.0.113.2", c: "203.0.113.3" } });
   expect([await restarts(kept), await restarts(moved)]).toEqual([0, 3]);
 });

@@ -41,7 +41,8 @@ export function passphrasesOf(
 /** The keys that daemons, CSI and CephClients have now, by user. */
 function keysIn(secrets: readonly Secret[]): Map<string, string> {
   const entries = secrets.flatMap((secret): Pick<KeyringEntry, "entity" | "key">[] => {
-    const [user, key] = [secretText(secret, "userID"), secretText(secret, "userKey")];
+    const user = secretText(secret, "userID");
+    const key = secretText(secret, "userKey");
     return user && key
       ? [{ entity: `client.${user}`, key }]
       : parseKeyring(secretText(secret, "keyring") ?? "");

@@ -279,7 +279,8 @@ export async function writeKeys(
 ): Promise<void> {
   const { namespace, spec } = context;
   for (const id of Array.from({ length: spec.mgr.count }, (_, index) => daemonLetters(index))) {
-    const [entity, name] = [`mgr.${id}`, names.mgrKeyring(id)];
+    const entity = `mgr.${id}`;
+    const name = names.mgrKeyring(id);
     const [key] = keys[entity] ?? [];
     if (
       key === undefined ||
@@ -291,7 +292,8 @@ export async function writeKeys(
     });
   }
   if (await hasIdentity(kube, namespace, fsid, keys)) return;
-  const [monKey = "", adminKey = ""] = [keys["mon."]?.[0], keys["client.admin"]?.[0]];
+  const monKey = keys["mon."]?.[0] ?? "";
+  const adminKey = keys["client.admin"]?.[0] ?? "";
   await kube.apply(
     Secret,
     identitySecret(context, { fsid, monKey, adminUser: "client.admin", adminKey }),

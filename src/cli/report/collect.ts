@@ -65,7 +65,9 @@ interface Draft {
  * scrubbed, and nothing else leaves here.
  */
 export async function collectReport(sources: Sources): Promise<Report> {
-  const [files, missing, scrubber] = [new Map<string, unknown>(), [] as string[], createScrubber()];
+  const files = new Map<string, unknown>();
+  const missing = [] as string[];
+  const scrubber = createScrubber();
   // any error: a report is most needed where the program has a fault
   const attempt: Draft["attempt"] = (part, get) =>
     get().catch(
@@ -211,7 +213,8 @@ async function addLogs(
       `logs: it has ${mostLogs} of ${logs.length}, first those of the operator and of Pods that are not well`,
     );
   const reads = logs.slice(0, mostLogs).map(({ pod, container, previous }) => {
-    const [namespace, { name }] = [namespaceOf(pod), pod.metadata];
+    const namespace = namespaceOf(pod);
+    const { name } = pod.metadata;
     const path = `namespaces/${namespace}/logs/${name}/${container}${previous ? ".previous" : ""}.log`;
     const query = `container=${container}&previous=${previous}&tailLines=${logLines}&limitBytes=${mostLogBytes}`;
     return attempt(path, async () => {

@@ -90,7 +90,8 @@ function plantedInKubernetes(plant: Plant): Record<string, readonly object[]> {
   const metadata = metadataWith(plant);
   const secret = (name: string, data: Record<string, string>, type = "Opaque") => ({
     metadata: {
-      ...{ namespace, name },
+      namespace,
+      name,
       annotations: {
         "kubectl.kubernetes.io/last-applied-configuration": `{"x":"${plant(`applied ${name}`)}"}`,
       },
@@ -260,7 +261,8 @@ describe("a report", () => {
       return secret;
     };
     const objects = { ...plantedInKubernetes(plant), ...plantedElsewhere(plant) };
-    const [token, option] = [plant("kubeconfig"), plant("config dump")];
+    const token = plant("kubeconfig");
+    const option = plant("config dump");
     const real = (await world.kube.list(Secret)).flatMap(({ data }) =>
       Object.values(data ?? {}).map((each) => atob(each)),
     );

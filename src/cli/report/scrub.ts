@@ -107,7 +107,8 @@ function remover(secrets: readonly string[]): (text: string) => string {
   );
   const byStart = Map.groupBy(longestFirst, (secret) => startAt(secret, 0));
   return (text) => {
-    let [result, end] = ["", 0];
+    let result = "";
+    let end = 0;
     for (let at = 0; at + shortest <= text.length; at += 1) {
       const found = byStart.get(startAt(text, at))?.find((secret) => text.startsWith(secret, at));
       if (found === undefined) continue;

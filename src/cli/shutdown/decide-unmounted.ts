@@ -71,7 +71,8 @@ export function sortClients(
   const ofLostNodes = new Set(
     plan.uses.flatMap(({ volume, node }) => (isNodeReady(node) ? [] : volume)),
   );
-  const [mounts, others]: [Clients["mounts"][number][], Client[]] = [[], []];
+  const mounts: Clients["mounts"][number][] = [];
+  const others: Client[] = [];
   for (const client of clients) {
     const { type, ip, hostname, volumes } = client;
     const there = (byAddress.get(ip) ?? []).map(({ pod }) => pod);

@@ -53,7 +53,8 @@ export async function observeClients(cluster: SeenCluster): Promise<Client[]> {
 }
 
 async function watchersOf(ceph: Ceph, { profiles, volumes }: SeenCluster): Promise<Client[]> {
-  const [inTurn, failure] = [createLane(imagesAtOnce), new AbortController()];
+  const inTurn = createLane(imagesAtOnce);
+  const failure = new AbortController();
   const ask = async (volume: Stored<PersistentVolume>): Promise<Client[]> => {
     const image = imageOf(profiles, volume);
     if (image === undefined) return [];

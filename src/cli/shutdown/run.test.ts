@@ -27,7 +27,8 @@ test.each([
 
 test("the commands cordon, evict and uncordon through the API server", async () => {
   const cluster = {
-    ...{ apiVersion: CephCluster.apiVersion, kind: "CephCluster" },
+    apiVersion: CephCluster.apiVersion,
+    kind: "CephCluster",
     metadata: { namespace: "rook-ceph", name: "outside" },
   };
   const { kube, sim } = await createTestWorld({
@@ -60,10 +61,8 @@ test("the commands cordon, evict and uncordon through the API server", async () 
     metadata: key,
     spec: { nodeName: "node1", containers: [{ name: "a", image: "a" }], volumes },
   });
-  const [server, folder] = [
-    await startApiServer({ store: sim.store, clock: systemClock }),
-    await mkdtemp(join(tmpdir(), "jackdaw-shutdown-")),
-  ];
+  const server = await startApiServer({ store: sim.store, clock: systemClock });
+  const folder = await mkdtemp(join(tmpdir(), "jackdaw-shutdown-"));
   const clusters = `[{ name: a, cluster: { server: "${server.url}", insecure-skip-tls-verify: true } }]`;
   await writeFile(
     join(folder, "config"),

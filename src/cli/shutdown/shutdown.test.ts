@@ -127,7 +127,8 @@ describe("a shutdown and a start", () => {
     const scene = await sceneWith("agent", tolerant);
     const before = await stateOf(scene);
     await scene.shutdown();
-    const [shut, { length: ofShutdown }] = [await stateOf(scene), scene.writes.splice(0)];
+    const shut = await stateOf(scene);
+    const { length: ofShutdown } = scene.writes.splice(0);
     await scene.start();
     const { length: ofStart } = scene.writes;
     expect([shut, ofShutdown, ofStart]).toEqual([{ ...down, tainted: nodeNames }, 9, 8]);
@@ -283,7 +284,8 @@ describe("a shutdown", () => {
   });
 
   test("needs a flag for a budget that would refuse, and for two that cover one Pod", async () => {
-    const [strict, lax] = [await shutdownScene(), await shutdownScene()];
+    const strict = await shutdownScene();
+    const lax = await shutdownScene();
     await addBudget(strict, "strict", { minAvailable: 1 });
     await addBudget(lax, "lax", { maxUnavailable: 1 });
     expect(await lax.shutdown({ isDryRun: true })).toBe(0);
@@ -436,7 +438,8 @@ describe("a shutdown", () => {
   test("unmounts, but lets no node go off while that would destroy the volume of a mon's deleted claim", async () => {
     const scene = await shutdownScene();
     const key = { namespace: "rook-ceph", name: "rook-ceph-mon-z" };
-    const [accessModes, size] = [["ReadWriteOnce"], { storage: "1Gi" }];
+    const accessModes = ["ReadWriteOnce"];
+    const size = { storage: "1Gi" };
     const spec = {
       claimRef: key,
       accessModes,
@@ -451,12 +454,15 @@ describe("a shutdown", () => {
       spec,
     });
     scene.user.create(PersistentVolumeClaim, {
-      ...{ apiVersion: "v1", kind: "PersistentVolumeClaim" },
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
       metadata: key,
       spec: { accessModes, volumeName: "disk", resources: { requests: size } },
     });
     scene.user.create(Pod, {
-      ...{ apiVersion: "v1", kind: "Pod", metadata: key },
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: key,
       spec: podSpecWith("db", {
         nodeName: "node4",
         volumes: [{ name: "data", persistentVolumeClaim: { claimName: key.name } }],
@@ -560,7 +566,8 @@ describe("a shutdown", () => {
       backup: "192.0.2.1",
       admin: "203.0.113.9",
     }).map(([user, ip]) => ({
-      ...{ con_type: "client", entity_name: `client.${user}` },
+      con_type: "client",
+      entity_name: `client.${user}`,
       addrs: { addrvec: [{ type: "any", addr: `${ip}:0` }] },
     }));
     scene.world.ceph.surround(async ({ prefix }, run) => (prefix === "sessions" ? ofMons : run()));

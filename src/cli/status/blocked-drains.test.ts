@@ -61,11 +61,9 @@ test("a Pending mon that Ceph does not know is named as such", async () => {
     containers: [{ name: "mon", image: "ceph" }],
   };
   await kube.create(Deployment, {
-    ...{
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { ...keyOf("rook-ceph-mon-d"), labels },
-    },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { ...keyOf("rook-ceph-mon-d"), labels },
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
   });
   await world.clock.advance(400_000);

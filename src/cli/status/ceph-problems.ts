@@ -139,7 +139,8 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
     const { status } = ceph.health;
-    const [around, faults] = [{ ...ceph.checks, deployments }, faultsOf(seen)];
+    const around = { ...ceph.checks, deployments };
+    const faults = faultsOf(seen);
     const stopped = faults.flatMap(({ stopsClients, code }) => (stopsClients ? code : []));
     const copies = copiesProblems(status, around, namedBy(seen, around), seen.now);
     return unfoundFirst([

@@ -38,7 +38,8 @@ function misfitOfPool(crush: CrushMap, pool: PoolDetail): Misfit[] {
   const obstacle = missingInCrush(crush, places, false);
   if (obstacle !== undefined) return [{ words: sayObstacle(name, obstacle), hasNoOsd: true }];
   const osdsEach = copiesEachOf(places);
-  const [has, domains] = [countDomains(crush, places), Math.ceil(pool.size / osdsEach)];
+  const has = countDomains(crush, places);
+  const domains = Math.ceil(pool.size / osdsEach);
   const isCountable = isPlain(rule) || places.within !== undefined;
   if (has >= (isCountable ? domains : 1)) return [];
   const shortage = {

@@ -270,7 +270,8 @@ function readExit(trouble: Trouble): { evidence: string[]; hints: Advice[] } {
  */
 function updateOf({ deployments }: Observed, { deployment, trouble }: Away): Advice[] {
   const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel] ?? "";
-  const [label, running] = [labelOf(deployment), deployments.filter((each) => !isUnready(each))];
+  const label = labelOf(deployment);
+  const running = deployments.filter((each) => !isUnready(each));
   const own = parseCephVersion(label);
   const older = running.map(labelOf).find((each) => {
     const version = parseCephVersion(each);
@@ -361,10 +362,8 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
 export function restartProblems(seen: Observed): Problem[] {
   const troubled = seen.restarting.flatMap((pod) => {
     const [container] = pod.status?.containerStatuses ?? [];
-    const [ended, warning] = [
-      container?.lastState?.terminated,
-      seen.warnings.get(pod.metadata.uid),
-    ];
+    const ended = container?.lastState?.terminated;
+    const warning = seen.warnings.get(pod.metadata.uid);
     // without a failed probe, that is an orderly stop, as at a shutdown of the node
     if (mayBeKilled(ended) && warning === undefined) return [];
     const fields = daemonTypes.find(({ app }) => app === appOf(pod))?.fields ?? ownFields;
@@ -422,7 +421,8 @@ export function startingProblems(seen: Observed, away: readonly Away[]): Problem
     (group): Problem[] => {
       const [first] = group;
       if (first === undefined) return [];
-      const [are, types] = [formatAre(group.map(({ name }) => name)), typesOf(group)];
+      const are = formatAre(group.map(({ name }) => name));
+      const types = typesOf(group);
       const common = { code: "DaemonStarting", explains: types, follows: types };
       if (!isLate(first))
         return [

@@ -218,7 +218,8 @@ function problemsOf(
  * Kubernetes.
  */
 export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
-  const [operator, states] = [operatorState(seen), objectStates(seen)];
+  const operator = operatorState(seen);
+  const states = objectStates(seen);
   const isOperatorDown = operator.type === "down";
   const problems = groupProblems(
     withholdRemedies(problemsOf(seen, operator, states), seen.deletions),

@@ -83,10 +83,8 @@ export function deletionProblems(
     held.length === 0
       ? undefined
       : `it waits for the finalizers of ${sayObjects(held)}, and no operator was found to remove them`;
-  const [ofClaims, ofNamespace] = [
-    explainDeletedClaims(claims, endangered),
-    explainDeletedNamespace(namespace),
-  ];
+  const ofClaims = explainDeletedClaims(claims, endangered);
+  const ofNamespace = explainDeletedNamespace(namespace);
   const explains = [
     "namespace",
     "cluster",

@@ -84,7 +84,8 @@ export async function observeMissingOsds(
   isRook: boolean,
 ): Promise<MissingOsds | undefined> {
   if (ceph.type !== "answered" || cluster === undefined) return undefined;
-  const [count, wanted] = [ceph.health.status.osdmap.num_osds, wantedBy(cluster)];
+  const count = ceph.health.status.osdmap.num_osds;
+  const wanted = wantedBy(cluster);
   const unborn = (ceph.checks.osdMap?.osds ?? []).flatMap(({ osd, up_from, state }) =>
     up_from === 0 &&
     !state.includes("destroyed") &&
@@ -155,7 +156,8 @@ export async function observeMissingOsds(
     .filter(({ devices, osds }) => osds > 0 && osds < devices.length);
   const namesOn = (name: string) =>
     named(nodes, name).flatMap((node) => selectionOn(cluster, node)?.names ?? []);
-  const [pods, skipped] = [await withLastWords(look, all), skippedDevices(logs, haveOsds, namesOn)];
+  const pods = await withLastWords(look, all);
+  const skipped = skippedDevices(logs, haveOsds, namesOn);
   return {
     count,
     wanted,
@@ -198,7 +200,8 @@ function skippedDevices(
   const all = logs
     .flatMap(({ node, lines }) => lines.map((text) => ({ node, text })))
     .filter(({ node, text }) => {
-      const [{ code, device }, names] = [readSkip(text), namesOn(node)];
+      const { code, device } = readSkip(text);
+      const names = namesOn(node);
       // the log has only the kernel's names, so a link in the spec may mean any device
       const isUnwanted =
         names.length > 0 && !names.some((name) => name === device || name.includes("/"));

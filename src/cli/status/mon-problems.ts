@@ -172,10 +172,8 @@ export function familyProblems(seen: Observed): Problem[] {
 /** Mons on the host network listen on their nodes' addresses, which the monmap contains. */
 export function addressProblems({ ceph, deployments, nodes }: Observed): Problem[] {
   const moved = deployments.filter(isMonDeployment).flatMap((deployment) => {
-    const [address, [node]] = [
-      addressArgument(deployment),
-      withHostname(nodes, boundTo(deployment) ?? ""),
-    ];
+    const address = addressArgument(deployment);
+    const [node] = withHostname(nodes, boundTo(deployment) ?? "");
     const isOnHost = deployment.spec?.template.spec?.hostNetwork === true;
     if (
       !isOnHost ||

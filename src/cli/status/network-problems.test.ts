@@ -162,10 +162,8 @@ test("an error that only Rook's log has is a warning while it lasts", async () =
         laterMs,
       )
     ).state;
-  const [own, modules] = [
-    "op-mon: [rook-ceph] failed to failover mon",
-    'op-mgr: [rook-ceph] failed modules: "dashboard"',
-  ];
+  const own = "op-mon: [rook-ceph] failed to failover mon";
+  const modules = 'op-mgr: [rook-ceph] failed modules: "dashboard"';
   const ofWatch = [400, 200, 20].map(
     (age) =>
       `E${stamp(age).slice(5).replace("-", "")}  6 reflector.go:1] Failed to watch password=Hunter2`,

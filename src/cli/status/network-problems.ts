@@ -46,7 +46,8 @@ function ofServices(seen: Observed): Verdict | undefined {
   )
     return undefined;
   const evidence = seen.deployments.filter(isMonDeployment).flatMap((mon) => {
-    const [id, address] = [mon.metadata.labels?.["mon"] ?? "", addressArgument(mon) ?? ""];
+    const id = mon.metadata.labels?.["mon"] ?? "";
+    const address = addressArgument(mon) ?? "";
     const served = clusterIpOf(services, id);
     const isRight =
       mon.spec?.template.spec?.hostNetwork === true || isIP(address) === 0 || served === address;

@@ -39,44 +39,36 @@ const outages: readonly string[] = [
 
 /** Reasons that need a user although the operator goes on with other steps, or tries again. */
 const needUser: readonly string[] = [
-  ...[
-    "MonFailoverBlocked",
-    "NodeDrained",
-    "IdentityMissing",
-    "MissingRights",
-    "DevicesRefused",
-    "NoUsableDevices",
-    "ClusterMissing",
-  ],
+  "MonFailoverBlocked",
+  "NodeDrained",
+  "IdentityMissing",
+  "MissingRights",
+  "DevicesRefused",
+  "NoUsableDevices",
+  "ClusterMissing",
 ];
 
 /** Reasons that a change of the object's spec ends. */
 const inSpec: readonly string[] = [
-  ...[
-    "InvalidSpec",
-    "SpecNotSupported",
-    "UnsupportedVersion",
-    "DowngradeRefused",
-    "ConfiguringCeph",
-    "OptionRefused",
-    "KeyTypeRefused",
-  ],
-  ...[
-    "NotEnoughNodes",
-    "NetworkChangeBlocked",
-    "StorageNotSupported",
-    "SecretTaken",
-    "ZoneHasBuckets",
-    "ParametersRefused",
-  ],
-  ...[
-    "NotEnoughDomains",
-    "DeviceClassMissing",
-    "CrushRootMissing",
-    "CrushFailureDomainMissing",
-    "PoolSizeUnsafe",
-    "PoolTaken",
-  ],
+  "InvalidSpec",
+  "SpecNotSupported",
+  "UnsupportedVersion",
+  "DowngradeRefused",
+  "ConfiguringCeph",
+  "OptionRefused",
+  "KeyTypeRefused",
+  "NotEnoughNodes",
+  "NetworkChangeBlocked",
+  "StorageNotSupported",
+  "SecretTaken",
+  "ZoneHasBuckets",
+  "ParametersRefused",
+  "NotEnoughDomains",
+  "DeviceClassMissing",
+  "CrushRootMissing",
+  "CrushFailureDomainMissing",
+  "PoolSizeUnsafe",
+  "PoolTaken",
 ];
 
 /** The kinds whose deletion destroys data. */
@@ -224,7 +216,8 @@ function ownRemedy(
   { definition, object, reason, message }: ObjectState,
 ): Advice[] | undefined {
   const { namespace, name, uid, labels, deletionTimestamp } = object.metadata;
-  const [resource, renewal] = [object.kind.toLowerCase(), seen.causes.renewals.get(uid)];
+  const resource = object.kind.toLowerCase();
+  const renewal = seen.causes.renewals.get(uid);
   const isHeld =
     object.status?.conditions?.some(
       ({ type, status }) => type.endsWith("DeletionIsBlocked") && status === "True",

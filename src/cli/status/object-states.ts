@@ -21,8 +21,11 @@ export interface ObjectState extends Managed, Reading {
 }
 
 const withoutQuorum = {
-  ...{ isReady: false, isProgressing: true, since: undefined },
-  ...{ reason: "CephUnreachable", message: "its status is from before the mons lost their quorum" },
+  isReady: false,
+  isProgressing: true,
+  since: undefined,
+  reason: "CephUnreachable",
+  message: "its status is from before the mons lost their quorum",
 } as const satisfies Reading;
 
 /** The objects that belong to the cluster, and those that belong to none. */

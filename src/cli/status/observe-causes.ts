@@ -103,10 +103,8 @@ export async function observeCauses(
     ? rooksEntries(unexplained.length > 0 ? look : { ...look, gaps: [] }, operatorPods)
     : [];
   const [entries, lastLine] = await Promise.all([reading, late && lastLineOf(look, late)]);
-  const [complaints, lastingError] = [
-    rooksComplaints(entries, unexplained),
-    rooksLastingError(entries, look.namespace, look.clock.now()),
-  ];
+  const complaints = rooksComplaints(entries, unexplained);
+  const lastingError = rooksLastingError(entries, look.namespace, look.clock.now());
   return {
     ...jobs,
     rooksErrors,

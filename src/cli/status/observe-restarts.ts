@@ -30,10 +30,8 @@ export function observeRestarts(look: Look, pods: readonly Stored<Pod>[]): Promi
   const ended = pods.filter(isReady).flatMap((pod) => {
     const container = pod.status?.containerStatuses?.find(({ restartCount, lastState }) => {
       const { startedAt, finishedAt, reason } = lastState?.terminated ?? {};
-      const [ranMs, ageMs] = [
-        (timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0),
-        look.clock.now() - (timeOf(finishedAt) ?? 0),
-      ];
+      const ranMs = (timeOf(finishedAt) ?? 0) - (timeOf(startedAt) ?? 0);
+      const ageMs = look.clock.now() - (timeOf(finishedAt) ?? 0);
       if (reason === "OOMKilled") return ageMs < oomMs;
       if (startedAt !== undefined && ranMs > longestRunMs) return false;
       // a container that could not even start, and is ready now, has been repaired; `Unknown` is

@@ -152,7 +152,9 @@ export async function observeWorkloads(
     involvedObject.apiVersion?.startsWith("ceph.rook.io/") !== true;
   return {
     pods: [...known, ...(await withLastWords(look, others))],
-    ...{ deployments: own(deployments), jobs: own(jobs), daemonSets: own(daemonSets) },
+    deployments: own(deployments),
+    jobs: own(jobs),
+    daemonSets: own(daemonSets),
     events: [
       ...recent.filter(isOfKubernetes),
       ...ofObjects.flatMap((event) => (event?.type === "Warning" ? event : [])),

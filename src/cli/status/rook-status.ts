@@ -21,8 +21,11 @@ export interface Reading {
 
 /** The reading of a status that is about an earlier spec, or is missing. */
 export const unseen = {
-  ...{ isReady: false, isProgressing: true, since: undefined },
-  ...{ reason: "NotObserved", message: "the operator has not seen its last change yet" },
+  isReady: false,
+  isProgressing: true,
+  since: undefined,
+  reason: "NotObserved",
+  message: "the operator has not seen its last change yet",
 } as const satisfies Reading;
 
 const readyPhases: readonly string[] = ["Ready", "Connected", "Bound"];
@@ -49,7 +52,8 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
       since: timeOf(block.lastTransitionTime),
     };
   const pass = conditions.find(({ reason = "" }) => passReasons.includes(reason));
-  const [since, message] = [timeOf(pass?.lastTransitionTime), withoutSecrets(pass?.message ?? "")];
+  const since = timeOf(pass?.lastTransitionTime);
+  const message = withoutSecrets(pass?.message ?? "");
   // Rook writes no status into a CephCOSIDriver, and notes the generation only after a pass that
   // has succeeded
   const hasSucceeded =

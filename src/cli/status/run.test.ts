@@ -12,7 +12,9 @@ async function following(
   waitMs: number | undefined,
   ...script: readonly ("fault" | "tenant" | "healthy" | "away")[]
 ) {
-  const [clock, stop, shown] = [createVirtualClock(), new AbortController(), [] as string[]];
+  const clock = createVirtualClock();
+  const stop = new AbortController();
+  const shown = [] as string[];
   const look = async () => {
     const state = script[Math.min(shown.length, script.length - 1)];
     if (state === "away") throw new KubeError("unreachable", "away");

@@ -53,7 +53,8 @@ const headlines: Readonly<Record<Status["state"], string>> = {
  * than the page: a break would spoil them.
  */
 export function renderStatus(raw: Status, given: Page): string {
-  const [status, page] = [printable(raw), { ...given, width: Math.min(given.width, widest) }];
+  const status = printable(raw);
+  const page = { ...given, width: Math.min(given.width, widest) };
   const { subject, state } = status;
   const who =
     subject?.title ??
@@ -136,7 +137,8 @@ function withProblems(
   page: Page,
   fits: (blocks: readonly string[], spare: number) => boolean,
 ): string[] {
-  const [blocks, now] = [[...head], Date.parse(status.time)];
+  const blocks = [...head];
+  const now = Date.parse(status.time);
   // beside a real problem, the objects' remarks mostly repeat it
   const showsNotes =
     page.height === undefined || status.state === "healthy" || status.state === "warning";

@@ -14,10 +14,8 @@ const longestScrubbed = 10_000;
  */
 export function shorten(text: string, most = 400): string {
   if (text.length <= most) return text;
-  const [head, tail] = [
-    text.slice(0, most / 4).split(/(?=\s)/),
-    text.slice((-3 * most) / 4).split(/(?<=\s)/),
-  ];
+  const head = text.slice(0, most / 4).split(/(?=\s)/);
+  const tail = text.slice((-3 * most) / 4).split(/(?<=\s)/);
   return `${head.slice(0, -1).join("")} … ${tail.slice(1).join("")}`.trim();
 }
 

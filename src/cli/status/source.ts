@@ -43,7 +43,8 @@ export function adviseEdit(object: KubeObject): Advice {
     return advise(
       `change ${kind} ${metadata.name} in ${source}, which would undo an edit in the cluster`,
     );
-  const [resource, { namespace, name }] = [kind.toLowerCase(), metadata];
+  const resource = kind.toLowerCase();
+  const { namespace, name } = metadata;
   const edit =
     namespace === undefined
       ? command`kubectl edit ${resource} ${name}`

@@ -121,17 +121,13 @@ describe("a cluster is not healthy with", () => {
   });
 
   test.each([
-    ...[
-      "rook-ceph-detect-version",
-      "ceph-file-controller-detect-version",
-      "ceph-nvmeof-gateway-controller-detect-version",
-    ],
-    ...[
-      "cleanup-svg-myfs-csi",
-      "cleanup-cephblockpool-images",
-      "cleanup-radosnamespace-images-a",
-      "cluster-cleanup-job-node1",
-    ],
+    "rook-ceph-detect-version",
+    "ceph-file-controller-detect-version",
+    "ceph-nvmeof-gateway-controller-detect-version",
+    "cleanup-svg-myfs-csi",
+    "cleanup-cephblockpool-images",
+    "cleanup-radosnamespace-images-a",
+    "cluster-cleanup-job-node1",
   ])("a failing Pod of Rook's Job %s, which has no label of the cluster", async (name) => {
     const { addDriverPod, look } = await applicationScene();
     await addDriverPod(name, "node1", waiting("ImagePullBackOff"));

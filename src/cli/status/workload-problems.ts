@@ -83,7 +83,8 @@ export function refusalProblems(seen: Observed): Problem[] {
       : [];
   });
   const all = [...ofDaemonSets, ...ofDeployments].map(({ object, trouble }) => ({
-    ...{ object, name: `${object.kind} ${object.metadata.name}` },
+    object,
+    name: `${object.kind} ${object.metadata.name}`,
     trouble: { ...trouble, what: "cannot create Pods" },
   }));
   return groupTroubles(all, (group, { object }) => {
@@ -343,7 +344,9 @@ function pressureProblems(
   );
   const troubled = nodes.flatMap((node): { name: string; host: string; trouble: Trouble }[] => {
     const { name: host, labels } = node.metadata;
-    const [name, pods, lost] = [`Node ${host}`, podsOn.get(host) ?? [], nodeTrouble(node)];
+    const name = `Node ${host}`;
+    const pods = podsOn.get(host) ?? [];
+    const lost = nodeTrouble(node);
     if (lost !== undefined) {
       const left = pods.filter((pod) => !hasEnded(pod)).map(({ metadata }) => metadata.name);
       const isNews =
@@ -369,7 +372,9 @@ function pressureProblems(
     );
   });
   return groupTroubles(troubled, (_group, { host }) => ({
-    ...{ severity: "warning", code: "NodeUnwell", follows: ["shutdown"] },
+    severity: "warning",
+    code: "NodeUnwell",
+    follows: ["shutdown"],
     fallback: advise("for details", command`kubectl describe node ${host}`),
   }));
 }

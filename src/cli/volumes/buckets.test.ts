@@ -20,7 +20,8 @@ const generated = { storageClassName: "deleted", generateBucketName: "photos" };
 async function createScene() {
   const scene = await createStoreScene();
   const { data, addUser, world } = scene;
-  const [kube, ceph] = [asStored(scene.kube), world.sim.ceph.admin("rook-ceph")];
+  const kube = asStored(scene.kube);
+  const ceph = world.sim.ceph.admin("rook-ceph");
   await kube.delete(StorageClass, { name: "kept" });
   const addBucket = (bucket: string, owner: string, user: Parameters<typeof addUser>[1]) => {
     addUser(owner, user);

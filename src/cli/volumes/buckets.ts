@@ -80,7 +80,8 @@ export async function observeBuckets(
   ceph: Ceph,
   namespace: string,
 ): Promise<BucketWorld> {
-  const [buckets, unread]: [ClaimBucket[], string[]] = [[], []];
+  const buckets: ClaimBucket[] = [];
+  const unread: string[] = [];
   for (const store of await listIfInstalled(kube, CephObjectStore, namespace)) {
     const { outcome, found: gateway } = await findGateway(kube, store);
     if ("message" in outcome) unread.push(outcome.message);
@@ -135,7 +136,8 @@ export async function planBuckets(
 ): Promise<{ readonly returns: Return[]; readonly held: HeldBucket[] }> {
   const claims = new Map(world.claims.map((claim) => [keyOf(claim.metadata), claim]));
   const classes = await kube.list(StorageClass);
-  const [returns, held]: [Return[], HeldBucket[]] = [[], []];
+  const returns: Return[] = [];
+  const held: HeldBucket[] = [];
   const candidates = [
     ...new Map(world.buckets.map((it) => [it.bucket.marker, it])).values(),
   ].flatMap(({ bucket, user }) => {
@@ -143,7 +145,8 @@ export async function planBuckets(
       (it) => bindingOf(it)?.bucket === bucket.bucket && bindingOf(it)?.user === user.user_id,
     );
     const [recorded] = records.map(({ spec }) => keyOf(spec.claimRef ?? {}));
-    const [origin, chosen] = [originOf(user), choices.claims.get(bucket.bucket)];
+    const origin = originOf(user);
+    const chosen = choices.claims.get(bucket.bucket);
     const key =
       recorded ??
       chosen ??

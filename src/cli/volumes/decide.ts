@@ -208,7 +208,8 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
 function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
   const naming = Map.groupBy(claims, ({ spec }) => spec?.volumeName || undefined);
   const assigned = orphans.map((orphan) => {
-    const [chosen, recorded] = [choices.claims.get(orphan.name), recordedClaim(orphan)];
+    const chosen = choices.claims.get(orphan.name);
+    const recorded = recordedClaim(orphan);
     const home = recorded?.split("/")[0] ?? orphan.journal["csi.volume.owner"];
     const named = naming.get(orphan.journal["csi.volname"] ?? "") ?? [];
     const sources = [chosen, named[0] && keyOf(named[0].metadata), recorded];
@@ -327,10 +328,8 @@ function mismatchesOf(
   const hasAccess = wanted.accessModes?.every((mode) => spec?.accessModes?.includes(mode)) ?? true;
   if (!hasAccess || (wanted.volumeMode ?? "Filesystem") !== (spec?.volumeMode ?? "Filesystem"))
     found.push({ ...both, type: "otherMode" });
-  const [request = "0", capacity = "0"] = [
-    wanted.resources?.requests?.["storage"],
-    spec?.capacity?.["storage"],
-  ];
+  const request = wanted.resources?.requests?.["storage"] ?? "0";
+  const capacity = spec?.capacity?.["storage"] ?? "0";
   if ((parseQuantity(request) ?? 0) > (parseQuantity(capacity) ?? 0))
     found.push({ ...both, type: "tooSmall", request, capacity });
   const other = wanted.volumeName;

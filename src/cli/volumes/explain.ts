@@ -63,7 +63,8 @@ const mismatches: Readonly<Record<Mismatch["type"], string>> = {
 
 function formatHeld({ orphan, claim, obstacle }: Held): string {
   const { size, created, content, journal } = orphan;
-  const [owner, kms] = [journal["csi.volume.owner"], journal["csi.volume.encryptKMS"]];
+  const owner = journal["csi.volume.owner"];
+  const kms = journal["csi.volume.encryptKMS"];
   const facts = [
     claim && `claim ${claim}`,
     (claim === undefined || obstacle.type === "otherNamespace") && owner && `namespace ${owner}`,

@@ -198,10 +198,8 @@ function matchVolumes(
         ? subvolume
         : (given["imageName"] ?? given["subvolumeName"])) ?? volumeHandle;
     const profile = profiles.find(({ id }) => id === given["clusterID"]);
-    const [parent, group] = [
-      given["fsName"] ?? given["pool"],
-      folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace,
-    ];
+    const parent = given["fsName"] ?? given["pool"];
+    const group = folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace;
     const uuid = uuidIn(name);
     const namesakes = byName.get(uuid ?? name) ?? [];
     // a copy of an image may have its UUID, too

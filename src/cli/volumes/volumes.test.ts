@@ -56,12 +56,10 @@ function classOf(
     [`csi.storage.k8s.io/${use}-secret-namespace`, "rook-ceph"],
   ]);
   return {
-    ...{
-      apiVersion: "storage.k8s.io/v1",
-      kind: "StorageClass",
-      metadata: { name: className },
-      provisioner: `rook-ceph.${type}.csi.ceph.com`,
-    },
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: className },
+    provisioner: `rook-ceph.${type}.csi.ceph.com`,
     parameters: { clusterID: "rook-ceph", ...Object.fromEntries(secrets), ...parameters },
   };
 }
@@ -217,12 +215,10 @@ describe("the PersistentVolume", () => {
           name: "data",
         },
         persistentVolumeReclaimPolicy: "Retain",
-        ...{
-          storageClassName: "team",
-          capacity: { storage: "1Gi" },
-          accessModes: ["ReadWriteOnce"],
-          volumeMode: "Filesystem",
-        },
+        storageClassName: "team",
+        capacity: { storage: "1Gi" },
+        accessModes: ["ReadWriteOnce"],
+        volumeMode: "Filesystem",
         csi: {
           driver: "rook-ceph.rbd.csi.ceph.com",
           volumeHandle:
@@ -245,11 +241,9 @@ describe("the PersistentVolume", () => {
 
   test("of a subvolume has the id of its file system, and serves claims for one node and for many", async () => {
     expect(await specOf({ stored: [{ place: "shared/csi" }] })).toMatchObject({
-      ...{
-        storageClassName: "files",
-        capacity: { storage: "2Gi" },
-        accessModes: ["ReadWriteMany", "ReadWriteOnce"],
-      },
+      storageClassName: "files",
+      capacity: { storage: "2Gi" },
+      accessModes: ["ReadWriteMany", "ReadWriteOnce"],
       csi: {
         volumeHandle: `0001-0009-rook-ceph-0000000000000001-${uuid}`,
         volumeAttributes: {
@@ -284,10 +278,8 @@ describe("the PersistentVolume", () => {
       block("block"),
       block("second", { "csi.storage.k8s.io/node-stage-secret-name": `of-\${pvc.name}` }),
     ];
-    const [waiting, lost] = [
-      await specOf({ claim, classes }),
-      await specOf({ claim: { volumeName }, stored: [{ metadata: {} }] }),
-    ];
+    const waiting = await specOf({ claim, classes });
+    const lost = await specOf({ claim: { volumeName }, stored: [{ metadata: {} }] });
 
     expect(waiting).toMatchObject({ ...claim, csi: { nodeStageSecretRef: secret("of-data") } });
     expect([waiting?.claimRef?.uid, lost?.claimRef?.uid]).toEqual([undefined, "new"]);
@@ -355,10 +347,8 @@ describe("a volume that a populator has filled", () => {
 });
 
 describe("the access modes of an image without a claim", () => {
-  const [stored, shared] = [
-    [{ content: "other" }] as const,
-    { access: { [name]: "ReadWriteMany,ReadWriteOnce" } },
-  ];
+  const stored = [{ content: "other" }] as const;
+  const shared = { access: { [name]: "ReadWriteMany,ReadWriteOnce" } };
   const hintsFor = async (scene: Scene) =>
     explainVolumePlan(await planOf(scene)).filter(({ text }) => text.includes("add --access"));
 
@@ -514,10 +504,8 @@ test("the user hears of a claim that has got a new volume or cannot bind, also a
     accessModes: ["ReadWriteOncePod"],
     resources: { requests: { storage: "2Gi" } },
   };
-  const [before, after] = [
-    await planOf({ claim, volumes: [fresh] }),
-    await planOf({ claim, volumes: [fresh, ...(await planOf({})).volumes] }),
-  ];
+  const before = await planOf({ claim, volumes: [fresh] });
+  const after = await planOf({ claim, volumes: [fresh, ...(await planOf({})).volumes] });
 
   expect(explainVolumePlan(before).flatMap(({ items }) => items)).toEqual([
     "apps/data: asks for 2Gi, and the volume has 1Gi",
@@ -611,10 +599,8 @@ describe("the list of volumes", () => {
           ? Promise.reject(new CephError("timedOut", "getomap", "no answer"))
           : ceph.command(command),
     };
-    const [read, unread] = [
-      await observe(ceph, await bound()),
-      await observe(silent, await bound()),
-    ];
+    const read = await observe(ceph, await bound());
+    const unread = await observe(silent, await bound());
 
     expect([read, unread].map((inventory) => volumeRows(inventory, [])[0]?.state)).toEqual([
       "Missing",

@@ -23,15 +23,15 @@ const Widget = defineKind<KubeObject>({
 const key = { namespace: "operators", name: "team-id" };
 const wanted = {
   owner: { kind: Widget, namespace: "rook-ceph", name: "team" },
-  ...{
-    operatorNamespace: "operators",
-    clusterId: "team-id",
-    spec: { cephFs: { subVolumeGroup: "team" } },
-  },
+  operatorNamespace: "operators",
+  clusterId: "team-id",
+  spec: { cephFs: { subVolumeGroup: "team" } },
 };
 const other = { ...wanted, owner: { ...wanted.owner, name: "other" } };
 const written: ClientProfile = {
-  ...{ apiVersion: "csi.ceph.io/v1", kind: "ClientProfile", metadata: key },
+  apiVersion: "csi.ceph.io/v1",
+  kind: "ClientProfile",
+  metadata: key,
   spec: { cephConnectionRef: { name: "mine" }, rbd: { radosNamespace: "space" } },
 };
 

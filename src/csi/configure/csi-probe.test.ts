@@ -17,13 +17,11 @@ function setUp(mayWatch: boolean) {
       Promise.reject(new KubeError("forbidden", "cannot list customresourcedefinitions")),
   };
   const probe = createCsiProbe({
-    ...{
-      kube: { ...kube, get, ...(mayWatch ? {} : refused) },
-      clock,
-      log: silentLogger,
-      namespace: "default",
-      looksAgain: true,
-    },
+    kube: { ...kube, get, ...(mayWatch ? {} : refused) },
+    clock,
+    log: silentLogger,
+    namespace: "default",
+    looksAgain: true,
     onInstalled: () => void (counts.installed += 1),
   });
   const stop = new AbortController();

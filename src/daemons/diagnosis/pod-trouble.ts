@@ -281,7 +281,8 @@ function imageDetail(message: string | undefined, image: string): string | undef
 /** Without a name, kubectl reads the log of the Pod's first container, which may be well. */
 function seeLog(pod: Pod, container: string | undefined, isOfLastRun: boolean): Advice {
   const isFirst = container === undefined || container === pod.spec?.containers[0]?.name;
-  const [namespace, { name }] = [namespaceOf(pod), pod.metadata];
+  const namespace = namespaceOf(pod);
+  const { name } = pod.metadata;
   const logs = isFirst
     ? command`kubectl logs -n ${namespace} ${name}`
     : command`kubectl logs -n ${namespace} ${name} -c ${container}`;

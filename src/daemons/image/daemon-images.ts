@@ -42,7 +42,8 @@ export function imageFinder(
 ): (deployment: Deployment) => DaemonImage | undefined {
   const find = daemonFinder(types);
   return (deployment) => {
-    const [daemon, found] = [find(deployment), imageOfDeployment(deployment)];
+    const daemon = find(deployment);
+    const found = imageOfDeployment(deployment);
     if (daemon === undefined || found === undefined || isMaintenanceTwin(deployment.metadata.name))
       return undefined;
     return isCanary(deployment) ? undefined : { ...daemon, ...found };

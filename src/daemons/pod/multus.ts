@@ -32,7 +32,8 @@ export function attachedTo(
  * that has the name of an interface of Ceph's.
  */
 export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}): Annotations {
-  const [ofCeph, further] = [own[annotation], ofUser[annotation]];
+  const ofCeph = own[annotation];
+  const further = ofUser[annotation];
   if (ofCeph === undefined || further === undefined) return { ...own, ...ofUser };
   const attached = networksIn(ofCeph);
   const others = networksIn(further).filter(

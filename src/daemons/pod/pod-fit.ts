@@ -88,7 +88,9 @@ export function podFit(
     const staying = (some: readonly Neighbour[]) =>
       some.flatMap(({ pod }) => (selects(replaces, pod.metadata.labels) ? [] : [pod]));
     const around: OtherPods = {
-      ...{ namespace, nodes, keysOfOthers },
+      namespace,
+      nodes,
+      keysOfOthers,
       everywhere: () => staying(all),
       near: (key) => staying(near(node, key)),
       on: ({ metadata }) => staying(onNode.get(metadata.name) ?? []),

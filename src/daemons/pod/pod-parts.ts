@@ -166,7 +166,8 @@ export function rangeFlags(
   networks: readonly CephNetwork[],
 ): string[] {
   return networks.flatMap((name) => {
-    const [ranges, attachment] = [network.ranges[name], network.attachments[name]];
+    const ranges = network.ranges[name];
+    const attachment = network.attachments[name];
     if (ranges.length > 0) return [`--${name}-network=${ranges.join(",")}`];
     // Ceph takes an interface only together with a range
     const any = network.ipFamily === "IPv4" ? "0.0.0.0/0" : "::/0";

@@ -54,7 +54,8 @@ async function tryPod(
   deployment: Named<Deployment>,
   present: Pod | undefined,
 ): Promise<string | undefined> {
-  const [namespace, name] = [namespaceOf(deployment), deployment.metadata.name];
+  const namespace = namespaceOf(deployment);
+  const name = deployment.metadata.name;
   const { metadata, spec } = deployment.spec?.template ?? {};
   if (spec === undefined) return undefined;
   const { labels = {}, annotations = {} } = metadata ?? {};

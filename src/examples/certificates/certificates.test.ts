@@ -43,10 +43,8 @@ async function cluster() {
     },
     conditions: async () => {
       const found = await kube.get(Certificate, key("web"));
-      const [ready, issuing] = [
-        currentCondition(found, "Ready"),
-        currentCondition(found, "Issuing"),
-      ];
+      const ready = currentCondition(found, "Ready");
+      const issuing = currentCondition(found, "Issuing");
       return `Ready=${ready?.status} Issuing=${issuing?.status} ${ready?.reason}`;
     },
   };

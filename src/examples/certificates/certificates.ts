@@ -61,10 +61,8 @@ export function certificates(query: Query = (_name, work) => work()): Operator {
       .reconcile(async (request, { get, clock, setStatus, setCondition }) => {
         if (isConditionTrue(request, "Ready")) return;
         const { issuerName, durationSeconds } = request.spec;
-        const [issuer, secret] = [
-          await get(Issuer, issuerName),
-          await get(Secret, `${issuerName}-ca`),
-        ];
+        const issuer = await get(Issuer, issuerName);
+        const secret = await get(Secret, `${issuerName}-ca`);
         if (!isConditionTrue(issuer, "Ready") || secret === undefined) {
           const message = `Issuer ${issuerName} ${issuer === undefined ? "does not exist" : "is not Ready"}.`;
           return setCondition({ type: "Ready", status: false, reason: "Pending", message });

@@ -30,7 +30,8 @@ export function readCertificate(
     const dnsNames = (found.subjectAltName ?? "")
       .split(", ")
       .map((each) => each.replace(/^DNS:/, ""));
-    const [notBefore, notAfter] = [Date.parse(found.validFrom), Date.parse(found.validTo)];
+    const notBefore = Date.parse(found.validFrom);
+    const notAfter = Date.parse(found.validTo);
     return found.checkPrivateKey(createPrivateKey(key))
       ? { dnsNames, notBefore, notAfter }
       : undefined;

@@ -12,7 +12,8 @@ import { problemsOf, type Spoil, withFault } from "../../../test/support/seed-fa
 import { images } from "./images.ts";
 import { Build, Ensure, Image } from "./kinds.ts";
 
-const [first, second] = ["1".repeat(40), "2".repeat(40)];
+const first = "1".repeat(40);
+const second = "2".repeat(40);
 const app = Image.build(
   { name: "app" },
   { repository: "https://example.org/app.git", destination: "example.org/app" },

@@ -9,7 +9,8 @@ import { images } from "./images.ts";
 import { Build, Ensure, Image } from "./kinds.ts";
 import { remotes } from "./remotes.ts";
 
-const [first, second] = ["1".repeat(40), "2".repeat(40)];
+const first = "1".repeat(40);
+const second = "2".repeat(40);
 const spec = { repository: "https://example.org/app.git", destination: "example.org/app" };
 
 async function cluster(name = "app") {

@@ -80,10 +80,8 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
     remoteNamespace = place.namespace,
     snapshotSchedules: schedules,
   } = world.object.spec.mirroring ?? {};
-  const [mode, remote] = [
-    given || "image",
-    remoteNamespace === implicitName ? "" : remoteNamespace,
-  ] as const;
+  const mode = given || "image";
+  const remote = remoteNamespace === implicitName ? "" : remoteNamespace;
   const { enabled, mode: poolMode } = pool?.spec.mirroring ?? {};
   if (place.namespace === "" && enabled === true && poolMode !== "init-only")
     return { outcome: mirroringRefused({ type: "poolMirrorsItself", pool: place.pool }) };
@@ -143,7 +141,8 @@ async function moveRemote(
  */
 export async function stopMirroring(world: World, act: Act): Promise<StepOutcome<NamespaceReason>> {
   const { ceph, kube } = act;
-  const [place, pool] = [placeOf(world.object), await poolOf(world, act)];
+  const place = placeOf(world.object);
+  const pool = await poolOf(world, act);
   const token =
     pool && (await kube.get(Secret, { namespace: world.namespace, name: tokenSecretOf(pool) }));
   if (place.namespace === "" || !isOwnedBy(token, pool?.metadata.uid)) return done;

@@ -12,22 +12,20 @@ import type { Dependents } from "../../reconcile/deletion/dependents.ts";
  * image is deleted.
  */
 const books: readonly string[] = [
-  ...[
-    "rbd_directory",
-    "rbd_info",
-    "rbd_trash",
-    "rbd_children",
-    "rbd_namespace",
-    "rbd_task",
-    "rbd_group_directory",
-  ],
-  ...[
-    "rbd_trash_purge_schedule",
-    "rbd_mirroring",
-    "rbd_mirror_leader",
-    "rbd_mirror_snapshot_schedule",
-  ],
-  ...["csi.volumes.default", "csi.snaps.default", "csi.groups.default"],
+  "rbd_directory",
+  "rbd_info",
+  "rbd_trash",
+  "rbd_children",
+  "rbd_namespace",
+  "rbd_task",
+  "rbd_group_directory",
+  "rbd_trash_purge_schedule",
+  "rbd_mirroring",
+  "rbd_mirror_leader",
+  "rbd_mirror_snapshot_schedule",
+  "csi.volumes.default",
+  "csi.snaps.default",
+  "csi.groups.default",
 ];
 
 /**

@@ -16,10 +16,8 @@ test.each([
     metadata: keyOf("login"),
     stringData: { user: "rgw", password },
   });
-  const [userSecretRef, passwordSecretRef] = [
-    { name: "login", key: "user" },
-    { name: "login", key: "password" },
-  ];
+  const userSecretRef = { name: "login", key: "user" };
+  const passwordSecretRef = { name: "login", key: "password" };
   const endpoint = {
     kafka: { uri: "kafka://kafka:9093", useSSL: true, userSecretRef, passwordSecretRef },
   };

@@ -9,7 +9,8 @@ export const secretType = "kubernetes.io/rook";
 
 /** The Secret with a user's key, with Rook's field names. */
 export function clientSecret(client: CephClient, key: string): Handout<"SecretTaken"> {
-  const [name, user] = [secretNameOf(client), userOf(client)];
+  const name = secretNameOf(client);
+  const user = userOf(client);
   return {
     name,
     type: secretType,

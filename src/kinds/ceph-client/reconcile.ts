@@ -107,7 +107,8 @@ async function checkUserName(
  * it.
  */
 function otherKeyType(object: CephClient, key: string): string[] {
-  const [asked, is] = [keyTypeOf(object), cephxKeyType(key)];
+  const asked = keyTypeOf(object);
+  const is = cephxKeyType(key);
   if (asked === undefined || is === undefined || asked === is) return [];
   return [explainClient({ type: "otherKeyType", user: userOf(object), is })];
 }

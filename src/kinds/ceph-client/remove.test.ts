@@ -3,7 +3,8 @@ import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephClient } from "../../api/ceph-client/ceph-client.ts";
 import { authGetOrCreate } from "../../ceph/commands/auth.ts";
 
-const [caps, refused] = [{ mon: "allow r" }, { mon: "alow r" }];
+const caps = { mon: "allow r" };
+const refused = { mon: "alow r" };
 
 describe("the user of a deleted CephClient", () => {
   test("stays if the object has never managed it", async () => {

@@ -27,10 +27,8 @@ import { csiUsers } from "./csi/csi-users.ts";
 const namespace = "consumer";
 const key = { namespace, name: namespace };
 const provider = { namespace: "rook-ceph", name: "rook-ceph" };
-const [identity, endpoints] = [
-  { namespace, name: "rook-ceph-mon" },
-  { namespace, name: "rook-ceph-mon-endpoints" },
-];
+const identity = { namespace, name: "rook-ceph-mon" };
+const endpoints = { namespace, name: "rook-ceph-mon-endpoints" };
 const wanted: Export = {
   namespace,
   operatorNamespace: "rook-ceph",

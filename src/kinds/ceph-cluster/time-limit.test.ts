@@ -22,7 +22,8 @@ async function passWithTimeFor(
 ): Promise<number> {
   const { kube, live } = dependencies;
   const limit = new AbortController();
-  let [sent, appliedLate] = [0, 0];
+  let sent = 0;
+  let appliedLate = 0;
   const count = async ({ kind }: { kind: string }) => {
     // like a timer, the limit ends between two turns of the event loop
     await nextTurn();

@@ -40,7 +40,8 @@ export function whileDaemonsRun(
   begun: World,
 ): Ceph {
   const { namespace } = begun.context;
-  const [mons, mgr] = [new AbortController(), new AbortController()];
+  const mons = new AbortController();
+  const mgr = new AbortController();
   let pending = 0;
   let cancel: (() => void) | undefined;
 

@@ -15,7 +15,9 @@ import { CustomResourceDefinition, Deployment, Secret } from "../../kube/kinds.t
 const namespace = "rook-ceph";
 const apiVersion = "ceph.rook.io/v1";
 const filesystem: CephFilesystem = {
-  ...{ apiVersion, kind: "CephFilesystem", metadata: { name: "myfs", namespace } },
+  apiVersion,
+  kind: "CephFilesystem",
+  metadata: { name: "myfs", namespace },
   spec: {
     metadataPool: { replicated: { size: 3 } },
     dataPools: [{ name: "replicated", replicated: { size: 3 } }],
@@ -26,7 +28,9 @@ const groupOf = (
   name: string,
   spec: Partial<CephFilesystemSubVolumeGroup["spec"]> = {},
 ): CephFilesystemSubVolumeGroup => ({
-  ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { name, namespace } },
+  apiVersion,
+  kind: "CephFilesystemSubVolumeGroup",
+  metadata: { name, namespace },
   spec: { filesystemName: "myfs", ...spec },
 });
 

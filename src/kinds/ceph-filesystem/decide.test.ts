@@ -157,7 +157,8 @@ describe("MDSs of two releases in one file system", () => {
 
 describe("a file system's settings", () => {
   test("are those of the spec, and a single rank without standby-replay during an update", () => {
-    const [one, three] = [mapOf(1, [], []), mapOf(3, [], [], true)];
+    const one = mapOf(1, [], []);
+    const three = mapOf(3, [], [], true);
     const settings = (
       allow_standby_replay: boolean,
       max_mds: number,
@@ -263,7 +264,8 @@ describe("a file system's settings", () => {
 });
 
 describe("laterImages", () => {
-  const [old, wanted] = ["ceph:v18.2.7", "ceph:v20.2.4"];
+  const old = "ceph:v18.2.7";
+  const wanted = "ceph:v20.2.4";
   const deployment = (app: string, image: string): Deployment => ({
     apiVersion: "apps/v1",
     kind: "Deployment",

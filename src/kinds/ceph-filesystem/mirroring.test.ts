@@ -39,7 +39,8 @@ describe("the snapshots of a directory", () => {
       ...planSchedules(each, inCeph),
       ...planRetention(each, inCeph),
     ]);
-  const [monday, tuesday] = ["2030-01-07T00:00:00", "2030-01-08T00:00:00"];
+  const monday = "2030-01-07T00:00:00";
+  const tuesday = "2030-01-08T00:00:00";
 
   test("keep one schedule of an interval without a start, in any unit", () => {
     expect(

@@ -152,10 +152,8 @@ async function ensureModules(world: World, act: Act): Promise<StepOutcome<string
 /** The token follows the key and the mons. */
 async function ensureToken(world: World, act: Act): Promise<StepOutcome<string>> {
   const { name } = world;
-  const [address, { entity: user, key }] = [
-    await ownAddress(world, act),
-    await ensurePeerUser(world, act),
-  ];
+  const address = await ownAddress(world, act);
+  const { entity: user, key } = await ensurePeerUser(world, act);
   const fields = { ...address, filesystem: name, user, site_name: address.fsid, key };
   return handOutToken(world, act, names.token(name), { fields, more: { fs: name } });
 }

@@ -15,7 +15,8 @@ const filesystem: CephFilesystem = {
   },
 };
 
-const [before, after] = ["2026-11-23T09:50:00.850453+0000", "2026-11-23T10:00:01.850453+0000"];
+const before = "2026-11-23T09:50:00.850453+0000";
+const after = "2026-11-23T10:00:01.850453+0000";
 const poolOf = (
   pool_name: string,
   application_metadata: PoolDetail["application_metadata"],

@@ -87,7 +87,9 @@ export function nfsDeployment(
 ): Named<Deployment> {
   const { server } = nfs.spec;
   const { name } = nfs.metadata;
-  const [port, key, security] = [portOf(nfs), keyringVolume(keyring(id)), securityParts(nfs)];
+  const port = portOf(nfs);
+  const key = keyringVolume(keyring(id));
+  const security = securityParts(nfs);
   const { settings, pod } = movablePod(server, {
     ...appLabels(nfsApp, context.namespace),
     ceph_nfs: name,

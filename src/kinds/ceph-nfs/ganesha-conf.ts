@@ -23,7 +23,8 @@ type Block = Readonly<Record<string, string | number | boolean | readonly number
  * they change.
  */
 export function ganeshaConf(nfs: CephNFS, server: string): string {
-  const [place, userid] = [placeOf(nfs), userIdOf(server)];
+  const place = placeOf(nfs);
+  const userid = userIdOf(server);
   const kerberos = nfs.spec.security?.kerberos;
   const blocks: Readonly<Record<string, Block>> = {
     // a container may not mark itself as an IO flusher

@@ -50,10 +50,8 @@ test("removes Rook's object for Kerberos with its include, and keeps the exports
   expect((await put(CephNFS, "share", { server }))?.message).toContain("No OSD serves pool .nfs");
   await world.kube.create(CephBlockPool, smallNfsPool);
   await world.settle();
-  const [ofKerberos, ofExport] = [
-    '%url "rados://.nfs/share/kerberos"',
-    '%url "rados://.nfs/share/export-1"',
-  ];
+  const ofKerberos = '%url "rados://.nfs/share/kerberos"';
+  const ofExport = '%url "rados://.nfs/share/export-1"';
   world.ceph.setObject(".nfs", "share/kerberos", []);
   world.ceph.setObject(".nfs", "share/conf-nfs.share", [ofKerberos, ofExport]);
 

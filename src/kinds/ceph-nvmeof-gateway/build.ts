@@ -73,11 +73,9 @@ export function gatewayDeployment(
   { image, base }: { readonly image: BuiltImage; readonly base: Sections | undefined },
 ): Named<Deployment> {
   const { spec } = object;
-  const [ports, key, labels] = [
-    portsOf(object),
-    keyringVolume(gateways.keyring(id)),
-    labelsOf(context, object, id),
-  ];
+  const ports = portsOf(object);
+  const key = keyringVolume(gateways.keyring(id));
+  const labels = labelsOf(context, object, id);
   const deployment = daemonDeployment(withHostNetwork(context, spec.hostNetwork), {
     type: nvmeofType,
     id,

@@ -58,7 +58,8 @@ test("a gateway finds the mons and its key at the fixed paths of its monitor cli
   });
   expect(ready?.message).toBe("Everything matches the spec");
   const pod = (await get(Deployment, "rook-ceph-nvmeof-nvme-a"))?.spec?.template.spec;
-  const [configure, gateway] = [pod?.initContainers?.[0], pod?.containers[0]];
+  const configure = pod?.initContainers?.[0];
+  const gateway = pod?.containers[0];
   const root = mkdtempSync(join(tmpdir(), "nvmeof-"));
   const volumeAt = (path: string) =>
     join(root, gateway?.volumeMounts?.find(({ mountPath }) => mountPath === path)?.name ?? "none");

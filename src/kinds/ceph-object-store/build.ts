@@ -166,10 +166,8 @@ export function hasOldSettings(
   filesHash: string,
   deployment: Deployment,
 ): boolean {
-  const [image, recorded] = [
-    imageOfDeployment(deployment),
-    deployment.spec?.template.metadata?.annotations?.[settingsAnnotation],
-  ];
+  const image = imageOfDeployment(deployment);
+  const recorded = deployment.spec?.template.metadata?.annotations?.[settingsAnnotation];
   return (
     image !== undefined &&
     recorded !== undefined &&

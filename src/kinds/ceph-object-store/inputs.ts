@@ -61,7 +61,8 @@ export async function readSecrets(
   const tls = { of: "spec.gateway.sslCertificateRef", name: tlsSecretOf(store) };
   if (tls.name !== undefined) {
     const found = await secrets.get(tls);
-    const [pair, bundle] = [secretText(found, "tls.crt"), secretText(found, "cert")];
+    const pair = secretText(found, "tls.crt");
+    const bundle = secretText(found, "cert");
     const [cert, key] =
       pair === undefined ? [bundle, bundle] : [pair, secretText(found, "tls.key")];
     if (found !== undefined && !isKeyPair(cert, key))

@@ -183,10 +183,8 @@ describe("a CephObjectStore", () => {
 
   test("leaves a realm of its name with other zonegroups alone, also when it is deleted", async () => {
     const { world, create, ready, remove, pools } = await scene();
-    const [ceph, site] = [
-      world.ceph.admin(),
-      { realm: "company", zonegroup: "europe", zone: "west" },
-    ];
+    const ceph = world.ceph.admin();
+    const site = { realm: "company", zonegroup: "europe", zone: "west" };
     for (const words of ["realm create", "zonegroup create", "zone create"])
       await radosgwAdmin(ceph, words, site, { master: true });
     await configSet(ceph, "global", "osd_pool_default_size", "1");
@@ -204,7 +202,8 @@ describe("a CephObjectStore", () => {
 
   test("does not undo a failover that has taken its zone out of the zonegroup", async () => {
     const { world, ready } = await scene();
-    const [ceph, site] = [world.ceph.admin(), { realm: "it", zonegroup: "it", zone: "successor" }];
+    const ceph = world.ceph.admin();
+    const site = { realm: "it", zonegroup: "it", zone: "successor" };
     await configSet(ceph, "global", "osd_pool_default_size", "1");
     await radosgwAdmin(ceph, "zone create", site, {
       master: true,
@@ -333,11 +332,9 @@ describe("the settings of a CephObjectStore", () => {
       (await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" }))?.spec?.ports?.map(
         ({ port }) => port,
       );
-    const [plain, one, two] = [
-      await template(),
-      await makeCertificate(world.clock.now()),
-      await makeCertificate(world.clock.now()),
-    ];
+    const plain = await template();
+    const one = await makeCertificate(world.clock.now());
+    const two = await makeCertificate(world.clock.now());
     await change({ gateway: { port: 0, securePort: 443, sslCertificateRef: "tls" } });
     expect((await ready())?.message).toBe(
       "Secret tls of spec.gateway.sslCertificateRef does not exist",

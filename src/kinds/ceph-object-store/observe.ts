@@ -67,7 +67,8 @@ export function zoneToLeave(
     deployment?.spec?.template.spec?.containers.find(({ name }) => name === "rgw")?.args ?? [];
   const flag = (name: string) =>
     args.findLast((arg) => arg.startsWith(`--${name}=`))?.split("=")[1];
-  const [zonegroup, zone] = [flag("rgw-zonegroup"), flag("rgw-zone")];
+  const zonegroup = flag("rgw-zonegroup");
+  const zone = flag("rgw-zone");
   const flags = wanted && flagsOf(store, wanted, 0);
   return flags === undefined || zonegroup === flags["rgw_zonegroup"] || zone === flags["rgw_zone"]
     ? undefined

@@ -207,10 +207,8 @@ test("a deleted store purges no RADOS namespace without its name, although its z
 
 test("a deleted store waits for a zone that follows its own; by force, it leaves realm and zonegroup to that zone", async () => {
   const { world, remove, force, said, sites } = await withStore();
-  const [ceph, byHand] = [
-    world.ceph.admin(),
-    { realm: "west", zonegroup: "west", zone: "by-hand" },
-  ];
+  const ceph = world.ceph.admin();
+  const byHand = { realm: "west", zonegroup: "west", zone: "by-hand" };
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "zone create", byHand);
   await commitPeriod(ceph, { ...byHand, zone: "west" });
@@ -224,10 +222,8 @@ test("a deleted store waits for a zone that follows its own; by force, it leaves
 
 test("a deleted store leaves realm and zonegroup to a zone of this cluster that has become the master", async () => {
   const { world, remove, said, sites } = await withStore();
-  const [ceph, byHand] = [
-    world.ceph.admin(),
-    { realm: "west", zonegroup: "west", zone: "by-hand" },
-  ];
+  const ceph = world.ceph.admin();
+  const byHand = { realm: "west", zonegroup: "west", zone: "by-hand" };
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "zone create", byHand, { master: true });
   const commit = () =>
@@ -243,10 +239,8 @@ test("a deleted store leaves realm and zonegroup to a zone of this cluster that 
 test("a deleted store leaves a realm of its name whose zonegroups are those of other clusters", async () => {
   const { world, create, remove, sites } = await createSiteScene();
   await create(store(false, "first"));
-  const [ceph, other] = [
-    world.ceph.admin(),
-    { realm: "west", zonegroup: "europe", zone: "remote" },
-  ];
+  const ceph = world.ceph.admin();
+  const other = { realm: "west", zonegroup: "europe", zone: "remote" };
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   for (const words of ["realm create", "zonegroup create", "zone create"])
     await radosgwAdmin(ceph, words, other, { master: true });

@@ -159,12 +159,10 @@ describe("the RGWs of a store", () => {
         containers: [{ name: "rgw", ...(drains && { lifecycle: { preStop: {} } }) }],
       });
       const pods = [false, ...successors].map((drains, n) => ({
-        ...{
-          apiVersion: "v1",
-          kind: "Pod",
-          metadata: { labels: { "pod-template-hash": String(n) } },
-          spec: specOf(drains),
-        },
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { labels: { "pod-template-hash": String(n) } },
+        spec: specOf(drains),
         status: { conditions: [{ type: "Ready", status: n < 2 ? "True" : "False" }] },
       }));
       const spec = { selector: {}, template: { spec: specOf(wantsDraining) } };

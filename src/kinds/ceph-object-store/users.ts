@@ -64,7 +64,8 @@ export async function ensureAdminUser(
       user.caps.some((cap) => cap.type === type && ["*", perm].includes(cap.perm)),
     );
   const secret = await kube.get(Secret, { namespace, name: adminOpsSecretOf(object) });
-  const [accessKey, secretKey] = [secretText(secret, "accessKey"), secretText(secret, "secretKey")];
+  const accessKey = secretText(secret, "accessKey");
+  const secretKey = secretText(secret, "secretKey");
   const known = adminOpsOf(answers)?.user;
   const failure = answers?.type === "answered" ? answers.admin : answers;
   const isRefused = failure !== undefined && "error" in failure && failure.error.code === "EACCES";

@@ -30,7 +30,8 @@ import type { ManagedObject } from "../../reconcile/kind-definition.ts";
 import { makeCephNamespace } from "../../simceph/sim-cluster.ts";
 import { typedStore } from "../../simkube/index.ts";
 
-const [first, second] = ["rook-ceph", "storage"];
+const first = "rook-ceph";
+const second = "storage";
 const options = {
   devices: { node1: ["sdb"] },
   disks: { node2: "sdb" },
@@ -211,7 +212,8 @@ describe("after a failover, with the former master in pull.endpoint,", () => {
       commit: true,
       "yes-i-really-mean-it": true,
     });
-    const [promoted, asia] = [period(), renamed(east.group, "asia")];
+    const promoted = period();
+    const asia = renamed(east.group, "asia");
 
     await create(asia);
 
@@ -225,7 +227,8 @@ describe("after a failover, with the former master in pull.endpoint,", () => {
     await create(keys, east.realm, east.group, east.zone);
     // the new master has sent its period to this cluster, and not to the former master
     const { rgw } = world.ceph.state(second) ?? {};
-    const [old, group] = [period(), rgw?.zonegroups.get("europe")];
+    const old = period();
+    const group = rgw?.zonegroups.get("europe");
     if (rgw === undefined || old === undefined || group === undefined)
       throw new Error("the zone has not joined");
     const north = { id: "north", name: "north", endpoints: ["http://north.example.com"] };
@@ -326,11 +329,10 @@ describe("a master zone", () => {
 test("takes over a realm that Rook's commands have made, and changes nothing in it", async () => {
   const ceph = world.ceph.admin();
   const site = { realm: "rooks", zonegroup: "rooks-group", zone: "rooks-zone" };
-  const [access, secret] = ["VzFjNFltMVc=", "WVY1MFIx-_8="];
-  const [system, endpoints] = [
-    { "access-key": access, "secret-key": secret },
-    "http://rook-ceph-rgw-rooks-store.rook-ceph.svc:80",
-  ];
+  const access = "VzFjNFltMVc=";
+  const secret = "WVY1MFIx-_8=";
+  const system = { "access-key": access, "secret-key": secret };
+  const endpoints = "http://rook-ceph-rgw-rooks-store.rook-ceph.svc:80";
   await configSet(ceph, "global", "osd_pool_default_size", "1");
   await radosgwAdmin(ceph, "realm create", site);
   await radosgwAdmin(ceph, "zonegroup create", site, { master: true, endpoints });
@@ -379,7 +381,8 @@ describe("a store with a realm of its own", () => {
   };
 
   test("keeps its zone and zonegroup from objects of another realm", async () => {
-    const [group, zone] = [renamed(west.group, "single"), renamed(west.zone, "single")];
+    const group = renamed(west.group, "single");
+    const zone = renamed(west.zone, "single");
     await create(single);
     await create(group, {
       ...zone,

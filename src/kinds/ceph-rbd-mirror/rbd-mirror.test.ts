@@ -11,10 +11,8 @@ const name = "rook-ceph-rbd-mirror-a";
 test("a second CephRBDMirror waits, and its deletion takes nothing from the first", async () => {
   const { world, put, remove, get } = await createScene();
   await put(CephRBDMirror, "first", { count: 1 });
-  const [before, key] = [
-    await get(Deployment, name),
-    world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key,
-  ];
+  const before = await get(Deployment, name);
+  const key = world.ceph.state()?.entities.get("client.rbd-mirror.a")?.key;
 
   expect(await put(CephRBDMirror, "second", { count: 1 })).toMatchObject({
     reason: "MirrorExists",

@@ -65,10 +65,8 @@ export async function chooseUser(
   const user = await getUser(act.ceph, gateway, uid);
   const former =
     bound === undefined || bound.user === uid ? user : await getUser(act.ceph, gateway, bound.user);
-  const [path, formerPath] = [
-    bucketPath(source.bucket, uid),
-    bucketPath(source.bucket, bound?.user ?? uid),
-  ];
+  const path = bucketPath(source.bucket, uid);
+  const formerPath = bucketPath(source.bucket, bound?.user ?? uid);
   const bucket = await getBucket(act.ceph, gateway, isShared ? source.bucket : path);
   const refusal =
     (isNamed

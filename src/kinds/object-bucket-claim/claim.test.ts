@@ -32,10 +32,8 @@ describe("a claim", () => {
     expect(await create(Claim, "apps/one", spec)).toBe(ready);
 
     const claim = await kube.get(Claim, keyOf("apps/one"));
-    const [bucketName, cephUser] = [
-      `${"a".repeat(25)}-${claim?.metadata.uid}`,
-      `obc-apps-one-${claim?.metadata.uid}`,
-    ];
+    const bucketName = `${"a".repeat(25)}-${claim?.metadata.uid}`;
+    const cephUser = `obc-apps-one-${claim?.metadata.uid}`;
     expect(claim).toMatchObject({
       spec: { bucketName, objectBucketName: "obc-apps-one" },
       status: { phase: "Bound" },
@@ -200,7 +198,8 @@ describe("the bucket of a claim", () => {
       }),
     ).toContain("without effect");
     const sids = () => data.buckets.get("photos")?.policy?.match(/(?<="Sid":")[^"]+/g);
-    const [owner, guest] = ["obc-bucket-owner", holder("apps-two/guest")?.user_id];
+    const owner = "obc-bucket-owner";
+    const guest = holder("apps-two/guest")?.user_id;
 
     expect(await patch(Claim, "apps/one", { additionalConfig: { bucketPolicy } })).toBe(ready);
     expect(sids()).toEqual(["public", owner, guest]);

@@ -123,7 +123,8 @@ async function otherClaimsOf(
   bucket: RgwBucket,
 ): Promise<Dependents[]> {
   const records = (await live.list(ObjectBucket)).filter((other) => {
-    const [binding, id] = [bindingOf(other), other.spec.additionalState?.["bucketId"]];
+    const binding = bindingOf(other);
+    const id = other.spec.additionalState?.["bucketId"];
     if (binding?.bucket !== bucket.bucket || other.metadata.uid === bound.object.metadata.uid)
       return false;
     const isInStore =
@@ -157,7 +158,8 @@ export async function retireUser(
     readonly request: Proof;
   },
 ): Promise<void> {
-  const [{ gateway }, uid] = [reached, user.user_id];
+  const { gateway } = reached;
+  const uid = user.user_id;
   const hasBucket = (await bucketsOf(act.ceph, gateway, uid)).length > 0;
   const permit = await gate(act, {
     what: hasBucket ? `remove the keys of user ${uid}` : `remove user ${uid}`,

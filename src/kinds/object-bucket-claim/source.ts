@@ -83,10 +83,8 @@ export async function sourceOf(
       storageClass === undefined
         ? isGenerated
         : (storageClass.reclaimPolicy ?? "Delete") === "Delete";
-    const [bucketId, isOfClaim] = [
-      object.spec.additionalState?.["bucketId"],
-      object.spec.claimRef?.["uid"] === claim.metadata.uid,
-    ];
+    const bucketId = object.spec.additionalState?.["bucketId"];
+    const isOfClaim = object.spec.claimRef?.["uid"] === claim.metadata.uid;
     return {
       store: binding.store,
       bucket: binding.bucket,

@@ -17,7 +17,8 @@ export function mergedWith(
   if (desired === undefined && owned !== undefined && kept === undefined) return undefined;
   const hasParts = owned === undefined ? isRecord(actual) : firstElement(owned) !== undefined;
   if (!hasParts || typeof actual !== "object" || actual === null) return desired ?? actual;
-  const [has, wants] = [partsByElement(actual, owned), partsByElement(desired, owned)];
+  const has = partsByElement(actual, owned);
+  const wants = partsByElement(desired, owned);
   const keys = Array.isArray(actual) ? keysOf(owned).map((key) => `f:${key}`) : [];
   const parts = [...new Set([...has.keys(), ...wants.keys()])].flatMap((element) => {
     // an item that stays keeps its keys

@@ -62,11 +62,9 @@ export async function takeOver<T extends KubeObject>(
       fieldsType: "FieldsV1",
       ...(first?.time ? { time: first.time } : {}),
     }),
-    ...{
-      manager: fieldManager,
-      operation: "Apply",
-      fieldsV1: unionOf(fieldsV1, own?.fieldsV1) ?? fieldsV1,
-    },
+    manager: fieldManager,
+    operation: "Apply",
+    fieldsV1: unionOf(fieldsV1, own?.fieldsV1) ?? fieldsV1,
   };
   const key = namespace === undefined ? { name } : { namespace, name };
   return kube.mergePatch(kind, key, {

@@ -48,13 +48,18 @@ export async function followObject(
     wake();
   };
   const reflector = createReflector({
-    ...{ kube, kind, namespace: key.namespace, fields: { "metadata.name": key.name } },
+    kube,
+    kind,
+    namespace: key.namespace,
+    fields: { "metadata.name": key.name },
     sink: {
       replace: (items) => note(items.length > 0),
       event: ({ type }) => (type === "bookmark" ? undefined : note(type !== "deleted")),
     },
     // a missing right costs only requests, and a single watch needs no jitter
-    ...{ clock, random: () => 0.5, log: silentLogger },
+    clock,
+    random: () => 0.5,
+    log: silentLogger,
   });
   const over = new AbortController();
   signal.addEventListener("abort", wake, { once: true });

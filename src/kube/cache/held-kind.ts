@@ -162,7 +162,10 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
     namespace,
     ...selector,
     sink: { ...cache, replace },
-    ...{ clock, random, log, refusedAgainMs },
+    clock,
+    random,
+    log,
+    refusedAgainMs,
   });
   return {
     run: (signal) => void reflector.run(signal),

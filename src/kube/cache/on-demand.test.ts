@@ -23,7 +23,8 @@ async function start(
   refuses?: "listForWatch" | "watch",
   code: "forbidden" | "notFound" = "forbidden",
 ) {
-  const [clock, inner] = [createVirtualClock(), createFakeKube()];
+  const clock = createVirtualClock();
+  const inner = createFakeKube();
   const server = { refuses };
   const requests: string[] = [];
   const logged: string[] = [];

@@ -34,7 +34,10 @@ interface Home {
  *
  * @example
  * const cache = createScopedKube({
- *   ...{ kube, clock, log, onChange: controller.onChange },
+ *   kube,
+ *   clock,
+ *   log,
+ *   onChange: controller.onChange,
  *   kinds: [{ kind: Widget }],
  *   home: Widget,
  *   inHomes: () => [{ kind: Pod, labels: { app: "widgets" } }, { kind: Secret }],

@@ -35,7 +35,8 @@ describe("the store", () => {
         return metadata.annotations?.["key"];
       },
     };
-    const [store, plain] = [createObjectStore([], [index]), createObjectStore()];
+    const store = createObjectStore([], [index]);
+    const plain = createObjectStore();
     const keyed = (namespace: string, name: string, key: string) =>
       object(namespace, name, { annotations: { key }, resourceVersion: key });
     for (const each of [store, plain]) {

@@ -185,11 +185,11 @@ function connectThroughSocks(agent: http.Agent, proxy: URL): void {
     const { socket } = await SocksClient.createConnection({
       command: "connect",
       proxy: {
-        ...{ type: 5, host: withoutBrackets(proxy.hostname), port: Number(proxy.port || 1080) },
-        ...{
-          userId: decodeURIComponent(proxy.username),
-          password: decodeURIComponent(proxy.password),
-        },
+        type: 5,
+        host: withoutBrackets(proxy.hostname),
+        port: Number(proxy.port || 1080),
+        userId: decodeURIComponent(proxy.username),
+        password: decodeURIComponent(proxy.password),
       },
       destination: { host: options.host ?? "", port: Number(options.port) },
       timeout: Math.min(connectTimeoutMs, options.timeout ?? connectTimeoutMs),

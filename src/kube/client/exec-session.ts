@@ -114,7 +114,8 @@ async function run(
     import("ws"),
     import("../credentials/client-library.ts"),
   ]);
-  const [agent, headers] = [await pool.agent(), await identityHeaders(credentials)];
+  const agent = await pool.agent();
+  const headers = await identityHeaders(credentials);
   const { namespace, pod, container, command, signal } = request;
   const what = `exec in Pod ${namespace}/${pod}`;
   const canceled = () =>
@@ -168,7 +169,8 @@ async function run(
     if (++unfinished === 1) connection?.pause();
     delivery.then(() => --unfinished === 0 && connection?.resume(), reject);
   };
-  const [stdout, stderr] = [sinkOf(request.onStdout, pauseFor), sinkOf(request.onStderr, pauseFor)];
+  const stdout = sinkOf(request.onStdout, pauseFor);
+  const stderr = sinkOf(request.onStderr, pauseFor);
   new Exec(new KubeConfig(), { connect })
     .exec(
       encodeURIComponent(namespace),

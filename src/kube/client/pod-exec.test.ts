@@ -7,7 +7,8 @@ import { createVirtualClock } from "../../simkube/virtual-clock.ts";
 import { createExecSessions } from "./exec-session.ts";
 import { createPodExec } from "./pod-exec.ts";
 
-const [v4, v5] = ["v4.channel.k8s.io", "v5.channel.k8s.io"];
+const v4 = "v4.channel.k8s.io";
+const v5 = "v5.channel.k8s.io";
 const where = { namespace: "default", pod: "web", container: "main" };
 let server: Server;
 
@@ -77,7 +78,8 @@ describe("the error names the cause", () => {
     await expect(
       createPodExec(await credentialsOf(refusing))({ ...where, command: ["cat"], stdin: "a" }, {}),
     ).rejects.toMatchObject({
-      ...{ code: "unreachable", httpStatus: 403 },
+      code: "unreachable",
+      httpStatus: 403,
       message: `Cannot exec in Pod default/web: ${message} (HTTP 403)`,
     });
     expect(paths).toEqual([
@@ -134,11 +136,9 @@ test("output that arrives together with the status, but after it, is delivered",
 });
 
 test("a silent command sends a ping every 5 s, until it ends", async () => {
-  const [clock, stop, seen] = [
-    createVirtualClock(),
-    new AbortController(),
-    { pings: 0, isOpen: false },
-  ];
+  const clock = createVirtualClock();
+  const stop = new AbortController();
+  const seen = { pings: 0, isOpen: false };
   const credentials = await kubelet([v5], (socket) => {
     socket.on("ping", () => (seen.pings += 1)).send(Buffer.from("\x01started"));
   });

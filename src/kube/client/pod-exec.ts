@@ -34,7 +34,8 @@ export function createPodExec(
 ): (target: ExecTarget, options: { readonly signal?: AbortSignal }) => Promise<ExecResult> {
   const start = createExecSessions(credentials);
   return async ({ stdin, ...target }, { signal }) => {
-    const [stdout, stderr]: [Buffer[], Buffer[]] = [[], []];
+    const stdout: Buffer[] = [];
+    const stderr: Buffer[] = [];
     const run = async (
       input: ExecRequest["input"],
       command = target.command,

@@ -46,8 +46,10 @@ export function createPodSessions(credentials: ClusterCredentials): OpenPodSessi
   const start = createExecSessions(credentials);
   return (target, { onLine, onEnd }) => {
     const closing = new AbortController();
-    const [out, err] = [new StringDecoder(), new StringDecoder()];
-    let [partial, errors] = ["", ""];
+    const out = new StringDecoder();
+    const err = new StringDecoder();
+    let partial = "";
+    let errors = "";
     const onStdout = (chunk: Buffer): void => {
       const lines = out.write(chunk).split("\n");
       lines[0] = partial + lines[0];

@@ -363,10 +363,8 @@ describe("a plugin", () => {
     };
   }
   const inTerminal = async (user: object, isInteractive: boolean) => {
-    const [stdin, stderr] = [
-      await open(await write("typed", "1234\n")),
-      await open(join(folder, "shown"), "w"),
-    ];
+    const stdin = await open(await write("typed", "1234\n"));
+    const stderr = await open(join(folder, "shown"), "w");
     toClose.push(stdin, stderr);
     const terminal = { stdin: stdin.fd, stderr: stderr.fd, isInteractive };
     return kubeconfigCredentials({
@@ -403,7 +401,8 @@ describe("a plugin", () => {
       );
       const cluster = { ...configOf({}).clusters[0]?.cluster, config: { audience: "a" } };
       expect(JSON.parse(await readFile(join(folder, "bin/login.info"), "utf8"))).toEqual({
-        ...{ kind: "ExecCredential", apiVersion: "client.authentication.k8s.io/v1" },
+        kind: "ExecCredential",
+        apiVersion: "client.authentication.k8s.io/v1",
         spec: { interactive: false, ...(provideClusterInfo ? { cluster } : {}) },
       });
     },

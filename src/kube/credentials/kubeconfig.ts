@@ -20,12 +20,10 @@ const userSchema = z.object({
   "as-user-extra": z.record(z.string(), z.array(scalar)).nullish(),
   exec: z.optional(
     z.object({
-      ...{
-        apiVersion: text,
-        command: scalar,
-        installHint: text,
-        provideClusterInfo: z.boolean().optional(),
-      },
+      apiVersion: text,
+      command: scalar,
+      installHint: text,
+      provideClusterInfo: z.boolean().optional(),
       args: z.array(scalar).nullish(),
       env: z.array(z.object({ name: scalar, value: text })).nullish(),
       interactiveMode: z.enum(["Never", "IfAvailable", "Always"]).optional(),

@@ -18,15 +18,14 @@ const isObject = (value: unknown): value is Fields => typeof value === "object" 
 /** Returns whether both are equal. */
 function shareFields(value: Fields, model: Fields): boolean {
   if (Object.isFrozen(value) || Array.isArray(value) !== Array.isArray(model)) return false;
-  const [names, others] = [Object.keys(value), Object.keys(model)];
+  const names = Object.keys(value);
+  const others = Object.keys(model);
   let isEqual = names.length === others.length;
   for (let index = 0; index < names.length; index += 1) {
     const name = names[index] ?? "";
     const isInPlace = name === others[index];
-    const [own, other] = [
-      value[name],
-      isInPlace || Object.hasOwn(model, name) ? model[name] : undefined,
-    ];
+    const own = value[name];
+    const other = isInPlace || Object.hasOwn(model, name) ? model[name] : undefined;
     // equal strings are still two copies
     const isSame = own === other || (isObject(own) && isObject(other) && shareFields(own, other));
     if (isSame) value[name] = other;

@@ -101,7 +101,8 @@ export async function observeDaemons<T extends KubeObject>(
     kube.list(Pod, ofCluster),
   ]);
   const earlier = world.daemonTypes.filter(({ updateTurn }) => updateTurn < type.updateTurn);
-  const [findEarlier, find] = [daemonFinder(earlier), daemonFinder([type])];
+  const findEarlier = daemonFinder(earlier);
+  const find = daemonFinder([type]);
   const ownLabels = Object.entries({ app: type.app, ...labels(object) });
   const isOwn = ({ metadata }: Deployment) =>
     ownLabels.every(([label, value]) => metadata.labels?.[label] === value);

@@ -73,10 +73,8 @@ test.each([
     const { ceph, fake } = await createScene();
     const status = await clusterStatus(ceph);
     const pgid = `${fake.state()?.pools.at(-1)?.pool}.0`;
-    const [last_change, now] = [
-      "2026-01-31T12:00:00.123456+0000",
-      Date.UTC(2026, 0, 31, 12, 0, seconds),
-    ];
+    const last_change = "2026-01-31T12:00:00.123456+0000";
+    const now = Date.UTC(2026, 0, 31, 12, 0, seconds);
     const command: typeof ceph.command = async <T>(asked: Parameters<typeof ceph.command>[0]) =>
       asked.prefix === "pg dump_stuck"
         ? ({ stuck_pg_stats: stuck.map((state) => ({ pgid, state, last_change })) } as T)

@@ -60,7 +60,10 @@ test("equal remarks about several pools are said once", () => {
 });
 
 test("the message omits the findings after the second that would make it longer than 200 characters", () => {
-  const [a, b, c, d] = ["a".repeat(100), "b".repeat(90), "c".repeat(20), "d"] as const;
+  const a = "a".repeat(100);
+  const b = "b".repeat(90);
+  const c = "c".repeat(20);
+  const d = "d";
   const outcomes = [a, b, c, d].map((message) => waiting("Osds", message));
 
   expect(verdictOf({ outcomes, additions: ["invalid"] }, words)).toMatchObject({

@@ -56,7 +56,8 @@ function setUp(reconcile: Reconcile, options: Partial<ControllerOptions> = {}): 
     metrics: createRuntimeMetrics(registry),
     ...options,
   });
-  const [stop, abort] = [new AbortController(), new AbortController()];
+  const stop = new AbortController();
+  const abort = new AbortController();
   const running = controller.run({ stop: stop.signal, abort: abort.signal });
   const metric = async (line: string): Promise<number> => {
     const found = (await registry.metrics())

@@ -98,7 +98,8 @@ function forOldAndNew(
 }
 
 function asksForMore(old: WithStatus, object: WithStatus, isOwn: boolean): boolean {
-  const [before, after] = [old.metadata, object.metadata];
+  const before = old.metadata;
+  const after = object.metadata;
   if (before.uid !== after.uid || before.deletionTimestamp !== after.deletionTimestamp) return true;
   if (!isOwn && !isDeepStrictEqual(old.status, object.status)) return true;
   if (

@@ -95,10 +95,8 @@ export function createDeclarations(log: Logger): Declarations {
     allow: ({ apiVersion, plural, namespaced, subresource, names }, verbs) => {
       // Kubernetes reads an empty list as all names
       if (names?.length === 0) return;
-      const [group, resource] = [
-        groupOf(apiVersion),
-        subresource === undefined ? plural : `${plural}/${subresource}`,
-      ];
+      const group = groupOf(apiVersion);
+      const resource = subresource === undefined ? plural : `${plural}/${subresource}`;
       const id = [group, resource, ...(names ?? [])].join(" ");
       const known = rules.get(id);
       const rule = {

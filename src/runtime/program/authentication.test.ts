@@ -55,7 +55,8 @@ function setup(manager: ControllerManager): void {
 }
 
 async function run(io: Partial<CommandIo>) {
-  const [stdout, stderr] = [new PassThrough().resume(), new PassThrough()];
+  const stdout = new PassThrough().resume();
+  const stderr = new PassThrough();
   const given = { program: "widgets", args: [], env: {}, stdout, stderr, stop: stop.signal, ...io };
   return {
     exitCode: await runCommand(defineOperator("widgets", setup), given),

@@ -46,11 +46,9 @@ function widgets(onPass = () => {}) {
 }
 
 async function run(args: string[], env = {}) {
-  const [stdout, stderr, stop] = [
-    new PassThrough({ highWaterMark: 1e6 }),
-    new PassThrough(),
-    new AbortController(),
-  ];
+  const stdout = new PassThrough({ highWaterMark: 1e6 });
+  const stderr = new PassThrough();
+  const stop = new AbortController();
   const operator = defineOperator("widgets", async (manager) => {
     await setImmediate();
     widgets(() => stop.abort()).setup(manager);
@@ -133,7 +131,8 @@ test.each([["crds"], ["manifests", "--image", "widgets:1"]])(
           .owns(ConfigMap)
           .reconcile(() => {});
       });
-      const [stdout, stderr] = [new PassThrough().resume(), new PassThrough()];
+      const stdout = new PassThrough().resume();
+      const stderr = new PassThrough();
       expect(
         await runCommand(operator, {
           program: "node main.ts",
@@ -313,7 +312,8 @@ test.each([
 });
 
 test("run names the server, and can be stopped while it waits for the first answer", async () => {
-  const [stdout, stop] = [new PassThrough(), new AbortController()];
+  const stdout = new PassThrough();
+  const stop = new AbortController();
   const silent = createServer((socket) => {
     socket.on("error", () => {}).resume();
     stop.abort(new Error("Received SIGINT"));

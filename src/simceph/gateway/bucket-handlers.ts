@@ -61,11 +61,9 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
     return `<ListAllMyBucketsResult><Buckets>${buckets.join("")}</Buckets></ListAllMyBucketsResult>`;
   },
   "s3 bucket create": (call) => {
-    const [bucket, owner, limit] = [
-      nameInPath(call),
-      ownerFor(call.caller),
-      call.caller.max_buckets,
-    ];
+    const bucket = nameInPath(call);
+    const owner = ownerFor(call.caller);
+    const limit = call.caller.max_buckets;
     if (!/^(?!.*(\.\.|\.-|-\.))(?!(\d+\.){3}\d+$)[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(bucket))
       throw refusal(call, 400, "InvalidBucketName");
     if (limit < 0 || (call.caller.account_id && call.caller.type !== "root"))

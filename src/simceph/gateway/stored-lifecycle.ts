@@ -30,7 +30,8 @@ function storedRule(call: GatewayCall, rule: XmlElement): XmlElement {
   const actions = Object.entries(fieldsOfActions).flatMap(([name, fields]) =>
     only(rule, name).map((action) => element(name, only(action, ...fields))),
   );
-  const [filter, prefix] = [only(rule, "Filter")[0], only(rule, "Prefix")[0]];
+  const filter = only(rule, "Filter")[0];
+  const prefix = only(rule, "Prefix")[0];
   const isMalformed =
     (filter ?? prefix) === undefined ||
     !["Enabled", "Disabled"].includes(textOf(rule, "Status")) ||

@@ -51,10 +51,8 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw caps rm": (call) => changeCaps(call, (has, given) => has & ~given),
   "rgw key put": (call) => {
     const user = userIn(call);
-    const [access_key, secret_key = ""] = [
-      parameter(call, "access-key"),
-      parameter(call, "secret-key"),
-    ];
+    const access_key = parameter(call, "access-key");
+    const secret_key = parameter(call, "secret-key") ?? "";
     const key =
       access_key === undefined
         ? newKey(call.data, user.user_id, call.random)
@@ -67,20 +65,23 @@ export const userHandlers: Readonly<GatewayHandlers> = {
     }).keys;
   },
   "rgw key rm": (call) => {
-    const [user, accessKey = ""] = [userIn(call), parameter(call, "access-key")];
+    const user = userIn(call);
+    const accessKey = parameter(call, "access-key") ?? "";
     if (holderOf(call, accessKey) !== user) throw refusal(call, 403, "InvalidAccessKeyId");
     save(call, { ...user, keys: user.keys.filter(({ access_key }) => access_key !== accessKey) });
     return "";
   },
   "rgw account get": (call) => accountIn(call),
   "rgw account create": (call) => {
-    const [id = "", name = ""] = [parameter(call, "id"), parameter(call, "name")];
+    const id = parameter(call, "id") ?? "";
+    const name = parameter(call, "name") ?? "";
     if (call.data.accounts.has(id) || hasAccountNamed(call, name))
       throw refusal(call, 409, "AccountAlreadyExists");
     return call.data.accounts.set(id, { id, name, ...emailIn(call) }).get(id);
   },
   "rgw account modify": (call) => {
-    const [account, name = ""] = [accountIn(call), parameter(call, "name")];
+    const account = accountIn(call);
+    const name = parameter(call, "name") ?? "";
     if (name !== account.name && hasAccountNamed(call, name))
       throw refusal(call, 409, "BucketAlreadyExists");
     return call.data.accounts

@@ -22,7 +22,8 @@ export const blocklistHandlers: Readonly<SimHandlers> = {
     if (isIP(given) === 0) throw refuse(call, "EINVAL", `unable to parse address ${address}`);
     const ip = new SocketAddress({ address: given, family: isIP(given) === 6 ? "ipv6" : "ipv4" })
       .address;
-    const [isRange, nonce] = [command["range"] === "range", Number(number)];
+    const isRange = command["range"] === "range";
+    const nonce = Number(number);
     if (isRange && nonce > (isIP(ip) === 6 ? 128 : 32))
       throw refuse(call, "EINVAL", "the range has too many bits");
     const key = `${isRange ? "cidr:" : ""}${hostPort(ip, 0)}/${nonce}`;

@@ -50,7 +50,8 @@ export const clientHandlers: Readonly<SimHandlers> = {
     if (namespace === "") throw refuse(call, "EINVAL", "refused with errno 22");
     const known = objects.get("rbd_namespace") ?? [];
     if (!known.includes(`name_${namespace}`)) throw refuse(call, "ENOENT", "refused with errno 2");
-    const [directory, trash] = [`${namespace}/rbd_directory`, `${namespace}/rbd_trash`] as const;
+    const directory = `${namespace}/rbd_directory`;
+    const trash = `${namespace}/rbd_trash`;
     const images = [...(objects.get(directory) ?? []), ...(objects.get(trash) ?? [])].filter(
       (key) => key.startsWith("id_"),
     );

@@ -103,8 +103,14 @@ function parseAddresses(value: string): Parsed {
 /** Options whose names Ceph stores as a sum of bits. */
 const bitsOf: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   rbd_default_features: {
-    ...{ layering: 1, striping: 2, "exclusive-lock": 4, "object-map": 8 },
-    ...{ "fast-diff": 16, "deep-flatten": 32, journaling: 64, "data-pool": 128 },
+    layering: 1,
+    striping: 2,
+    "exclusive-lock": 4,
+    "object-map": 8,
+    "fast-diff": 16,
+    "deep-flatten": 32,
+    journaling: 64,
+    "data-pool": 128,
   },
   rbd_qos_exclude_ops: { read: 1, write: 2, discard: 4, write_same: 8, compare_and_write: 16 },
 };

@@ -28,7 +28,8 @@ export const crushHandlers: Readonly<SimHandlers> = {
   },
   // only hosts move here
   "osd crush move": (call) => {
-    const [name, place] = [text(call, "name"), parsePlace(list(call, "args").join(" "))];
+    const name = text(call, "name");
+    const place = parsePlace(list(call, "args").join(" "));
     const osds = [...call.state.osds.values()].filter(({ location }) =>
       location.some((each) => each.join("=") === `host=${name}`),
     );

@@ -43,16 +43,14 @@ export const dashboardHandlers: Readonly<SimHandlers> = {
 
 /** The dashboard's built-in roles. */
 const roles: readonly string[] = [
-  ...[
-    "administrator",
-    "read-only",
-    "block-manager",
-    "rgw-manager",
-    "cluster-manager",
-    "pool-manager",
-    "cephfs-manager",
-    "ganesha-manager",
-  ],
+  "administrator",
+  "read-only",
+  "block-manager",
+  "rgw-manager",
+  "cluster-manager",
+  "pool-manager",
+  "cephfs-manager",
+  "ganesha-manager",
   "smb-manager",
 ];
 

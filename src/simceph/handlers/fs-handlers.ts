@@ -45,10 +45,8 @@ export const fsHandlers: Readonly<SimHandlers> = {
     const { fsMap } = state;
     const name = text(call, "fs_name");
     if (name === "") throw refuse(call, "EINVAL", "Filesystem name may not be empty");
-    const [metadata, data] = [
-      poolNamed(call, text(call, "metadata")),
-      poolNamed(call, text(call, "data")),
-    ];
+    const metadata = poolNamed(call, text(call, "metadata"));
+    const data = poolNamed(call, text(call, "data"));
     const there = fsMap.filesystems.get(name);
     if (there !== undefined) {
       if (there.metadataPool === metadata.pool && there.dataPools[0] === data.pool) return "";

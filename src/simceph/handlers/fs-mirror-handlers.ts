@@ -29,7 +29,8 @@ function peersOf(call: SimCall): NonNullable<SimFilesystem["peers"]> {
  */
 function changing(change: (found: SimSnapshots, call: SimCall) => SimSnapshots): SimHandler {
   return inModule("snap_schedule", (call) => {
-    const [filesystem, path] = [filesystemOf(call, "fs"), text(call, "path")];
+    const filesystem = filesystemOf(call, "fs");
+    const path = text(call, "path");
     const { [path]: found = { schedules: [], retention: {} }, ...others } =
       filesystem.scheduled ?? {};
     const changed = change(found, call);
@@ -77,7 +78,8 @@ export const fsMirrorHandlers: Readonly<SimHandlers> = {
     return {};
   }),
   "fs snapshot mirror peer_remove": inModule("mirroring", (call) => {
-    const [peers, uuid] = [peersOf(call), text(call, "peer_uuid")];
+    const peers = peersOf(call);
+    const uuid = text(call, "peer_uuid");
     const key = `cephfs/mirror/peer/${text(call, "fs_name")}/${uuid}`;
     // the mgr first connects to the peer, to remove its mark
     tokenOf(call, btoa(call.state.configKeys.get(key) ?? "{}"));

@@ -130,7 +130,8 @@ export const monTellHandlers: Readonly<SimHandlers> = {
   // addresses have no type
   sessions: ({ state, command, now }) => {
     const session = (user: string | undefined, host: string, type: string) => ({
-      ...{ con_type: "client", entity_name: user },
+      con_type: "client",
+      entity_name: user,
       addrs: { addrvec: [{ type, addr: hostPort(host, 0), nonce: 1 }] },
     });
     const old = (quorumAge(state, now) < 30 ? [] : [...state.oldClients]).map((client) =>

@@ -301,7 +301,8 @@ function osdIds(call: SimCall): number[] {
  * downgrade.
  */
 function checkRelease(call: SimCall, release: string): void {
-  const [wanted, required] = [releaseMajor(release), releaseMajor(call.state.requireOsdRelease)];
+  const wanted = releaseMajor(release);
+  const required = releaseMajor(call.state.requireOsdRelease);
   const mons = Number.parseInt(monVersion(call), 10);
   if (wanted === undefined && !formerReleases.includes(release))
     throw refuse(call, "EINVAL", `unrecognized release ${release}`);
@@ -362,21 +363,21 @@ function flag(call: SimCall, isSet: boolean): string {
 }
 
 const flagsOfAll: readonly string[] = [
-  ...[
-    "full",
-    "pause",
-    "noup",
-    "nodown",
-    "noout",
-    "noin",
-    "nobackfill",
-    "norebalance",
-    "norecover",
-    "noscrub",
-    "nodeep-scrub",
-    "notieragent",
-  ],
-  ...["nosnaptrim", "noautoscale", "pglog_hardlimit"],
+  "full",
+  "pause",
+  "noup",
+  "nodown",
+  "noout",
+  "noin",
+  "nobackfill",
+  "norebalance",
+  "norecover",
+  "noscrub",
+  "nodeep-scrub",
+  "notieragent",
+  "nosnaptrim",
+  "noautoscale",
+  "pglog_hardlimit",
 ];
 const flagsOfBuckets: readonly string[] = ["noup", "nodown", "noin", "noout"];
 

@@ -83,7 +83,8 @@ export const poolHandlers: Readonly<SimHandlers> = {
     });
   },
   "osd pool application rm": (call) => {
-    const [pool, app] = [known(call), text(call, "app")];
+    const pool = known(call);
+    const app = text(call, "app");
     const values = pool.application_metadata[app];
     if (values === undefined)
       throw refuse(
@@ -208,7 +209,8 @@ function create(call: SimCall): string {
       "EINVAL",
       "cannot determine the erasure code plugin because there is no 'plugin' entry in the erasure_code_profile {}",
     );
-  const [k, m] = [Number(profile?.["k"]), Number(profile?.["m"])];
+  const k = Number(profile?.["k"]);
+  const m = Number(profile?.["m"]);
   const usualSize =
     state.stretch === undefined
       ? Number(globalSetting(state, "osd_pool_default_size", ["mon"]) ?? 3)

@@ -18,29 +18,23 @@ const flags: readonly string[] = [
 
 /** Settings that are stored unchanged: numbers, except those with a fixed set of strings. */
 const numbers: readonly string[] = [
-  ...[
-    "pg_num_min",
-    "pg_num_max",
-    "pg_autoscale_bias",
-    "target_size_ratio",
-    "target_size_bytes",
-    "recovery_priority",
-    "recovery_op_priority",
-  ],
-  ...[
-    "scrub_min_interval",
-    "scrub_max_interval",
-    "deep_scrub_interval",
-    "scrub_priority",
-    "csum_min_block",
-    "csum_max_block",
-  ],
-  ...[
-    "compression_required_ratio",
-    "compression_max_blob_size",
-    "compression_min_blob_size",
-    "read_ratio",
-  ],
+  "pg_num_min",
+  "pg_num_max",
+  "pg_autoscale_bias",
+  "target_size_ratio",
+  "target_size_bytes",
+  "recovery_priority",
+  "recovery_op_priority",
+  "scrub_min_interval",
+  "scrub_max_interval",
+  "deep_scrub_interval",
+  "scrub_priority",
+  "csum_min_block",
+  "csum_max_block",
+  "compression_required_ratio",
+  "compression_max_blob_size",
+  "compression_min_blob_size",
+  "read_ratio",
 ];
 /** Settings with a fixed set of strings. */
 const words: Readonly<Record<string, readonly string[] | undefined>> = {

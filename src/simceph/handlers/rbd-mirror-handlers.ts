@@ -86,7 +86,8 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
   }),
   "rbd mirror namespace ls": served(mirrored),
   "rbd mirror mode set": served((objects, call) => {
-    const [namespace, mode] = [text(call, "namespace"), text(call, "mode")];
+    const namespace = text(call, "namespace");
+    const mode = text(call, "mode");
     const { values, replace } = mirroringOf(objects, namespace);
     if (mode === "init-only" && (namespace !== "" || !isTentacle(call)))
       throw refuse(call, "EINVAL", "error setting mirror mode");
@@ -133,10 +134,8 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
     return "";
   }),
   "rbd mirror peer receive": served((objects, call) => {
-    const [{ values, replace }, key] = [
-      mirroringOf(objects, ""),
-      `mirror_peer_${text(call, "uuid")} `,
-    ];
+    const { values, replace } = mirroringOf(objects, "");
+    const key = `mirror_peer_${text(call, "uuid")} `;
     const [, site] = values(key)[0]?.split(" ") ?? [];
     if (site === undefined) throw refuse(call, "ENOENT", "error setting mirror peer client");
     replace(key, `${key}rx-tx ${site} ${text(call, "client_name")}`);

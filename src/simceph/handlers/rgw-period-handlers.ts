@@ -35,7 +35,8 @@ export const rgwPeriodHandlers: Readonly<SimHandlers> = adminHandlers({
     const keys = { access_key: text(call, "access-key"), secret_key: text(call, "secret-key") };
     const remote = rgwOf(reach(call, [text(call, "url")], keys).state);
     const name = text(call, "rgw-realm");
-    const [realm, period] = [remote.realms.get(name), remote.periods.get(name)];
+    const realm = remote.realms.get(name);
+    const period = remote.periods.get(name);
     if (realm === undefined || period === undefined)
       throw refuse(call, "ENOENT", "request failed: (2) No such file or directory");
     adopt(call.rgw, realm, period);
@@ -85,7 +86,8 @@ function stage(call: AdminCall): RgwPeriod {
  * stores the answer.
  */
 function commit(call: AdminCall, staged: RgwPeriod): RgwPeriod {
-  const [realm, zone] = [realmIn(call), openZone(call)];
+  const realm = realmIn(call);
+  const zone = openZone(call);
   const master = staged.period_map.zonegroups
     .flatMap(({ zones }) => zones)
     .find(({ id }) => id === staged.master_zone);

@@ -22,7 +22,8 @@ export const stretchHandlers: Readonly<SimHandlers> = {
   },
   "mon enable_stretch_mode": (call) => {
     const { state, now } = call;
-    const [domain, name] = [text(call, "dividing_bucket"), text(call, "new_crush_rule")];
+    const domain = text(call, "dividing_bucket");
+    const name = text(call, "new_crush_rule");
     if (state.stretch !== undefined)
       throw refuse(call, "EINVAL", "stretch mode is already engaged");
     const rule = state.crushRules.find(({ rule_name }) => rule_name === name)?.rule_id;

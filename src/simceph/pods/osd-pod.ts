@@ -35,10 +35,8 @@ export function osdPlan(pod: Pod, node: Node, surroundings: OsdSurroundings): Po
   const disk = reached.find(({ content }) => content.type === "osd" && content.uuid === uuid);
   const isLvm = envOf(pod, "ROOK_CV_MODE") === "lvm";
   if (disk?.content.type !== "osd" || isLvm !== (disk.content.lvm !== undefined)) {
-    const [id = "", device = ""] = [
-      envOf(pod, "ROOK_OSD_ID"),
-      envOf(pod, "OSD_DEVICE") ?? envOf(pod, "ROOK_BLOCK_PATH"),
-    ];
+    const id = envOf(pod, "ROOK_OSD_ID") ?? "";
+    const device = envOf(pod, "OSD_DEVICE") ?? envOf(pod, "ROOK_BLOCK_PATH") ?? "";
     return {
       type: "crash",
       exitCode: 1,

@@ -118,7 +118,8 @@ describe("an operator outside the cluster", () => {
 
   beforeEach(() => {
     const state = world.ceph.state();
-    const [user, monHost] = ["client.admin", state?.mons[0]?.host ?? ""];
+    const user = "client.admin";
+    const monHost = state?.mons[0]?.host ?? "";
     identity = {
       namespace,
       fsid: state?.fsid ?? "",

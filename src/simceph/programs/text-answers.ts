@@ -110,7 +110,8 @@ function treeText(state: SimState): string {
     state.osds.get(node.id)?.crushWeight ?? sum(childrenOf(node).map(weightOf));
   const rowsOf = (node: TreeNode, indent: string): string[][] => {
     const osd = state.osds.get(node.id);
-    const [id, weight] = [String(node.id), byId.has(node.id) ? weightText(weightOf(node)) : "0"];
+    const id = String(node.id);
+    const weight = byId.has(node.id) ? weightText(weightOf(node)) : "0";
     if (osd !== undefined)
       return [
         [

@@ -20,7 +20,8 @@ export function pgStates(state: SimState): PgCount[] {
     known.set(form, name);
     counts.set(name, (counts.get(name) ?? 0) + pool.pg_num);
   }
-  const [clean = 0, damaged = 0] = [counts.get("active+clean"), state.damagedPgs?.size];
+  const clean = counts.get("active+clean") ?? 0;
+  const damaged = state.damagedPgs?.size ?? 0;
   if (damaged > 0 && clean > damaged)
     counts.set("active+clean", clean - damaged).set("active+clean+inconsistent", damaged);
   return [...counts].map(([state_name, count]) => ({ state_name, count }));

@@ -30,7 +30,8 @@ export function changesBetween(shape: Shape, before: unknown, after: unknown): F
   if (before === after) return {};
   if (before === undefined) return { changed: fieldsIn(shape, after) };
   if (after === undefined) return { removed: fieldsIn(shape, before) };
-  const [was, is] = [partsOf(shape, before), partsOf(shape, after)];
+  const was = partsOf(shape, before);
+  const is = partsOf(shape, after);
   if (was === undefined || is === undefined)
     return isSameJson(before, after) ? {} : { changed: whole };
   const changed: Record<string, FieldSet> = {};
@@ -44,7 +45,8 @@ export function changesBetween(shape: Shape, before: unknown, after: unknown): F
 }
 
 function changesOfPart(was: Parts, is: Parts, element: string): FieldChanges {
-  const [old, now] = [was.elements.get(element), is.elements.get(element)];
+  const old = was.elements.get(element);
+  const now = is.elements.get(element);
   const shape = (now ?? old)?.shape;
   if (shape === undefined) return {};
   const { changed, removed } = changesBetween(shape, old?.value, now?.value);

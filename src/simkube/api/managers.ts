@@ -27,21 +27,17 @@ const notManaged: Readonly<FieldSet> = {
   "f:apiVersion": {},
   "f:kind": {},
   "f:metadata": {
-    ...{
-      ".": {},
-      "f:name": {},
-      "f:namespace": {},
-      "f:uid": {},
-      "f:resourceVersion": {},
-      "f:generation": {},
-      "f:creationTimestamp": {},
-    },
-    ...{
-      "f:selfLink": {},
-      "f:managedFields": {},
-      "f:deletionTimestamp": {},
-      "f:deletionGracePeriodSeconds": {},
-    },
+    ".": {},
+    "f:name": {},
+    "f:namespace": {},
+    "f:uid": {},
+    "f:resourceVersion": {},
+    "f:generation": {},
+    "f:creationTimestamp": {},
+    "f:selfLink": {},
+    "f:managedFields": {},
+    "f:deletionTimestamp": {},
+    "f:deletionGracePeriodSeconds": {},
   },
 };
 /**

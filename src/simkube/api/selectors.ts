@@ -81,7 +81,8 @@ export function fieldSelector(text: string | undefined, kind?: Kind): Selector {
     if (path === undefined)
       throw new KubeError("invalid", `"${part}" is no field selector`, { httpStatus: 400 });
     if (kind !== undefined) checkFields(kind, { [path]: escaped });
-    const [names, value] = [path.split("."), escaped.replaceAll(/\\(.)/g, "$1")];
+    const names = path.split(".");
+    const value = escaped.replaceAll(/\\(.)/g, "$1");
     return (object: SimObject) => {
       const found = names.reduce<unknown>((at, name) => fieldsOf(at)[name], object);
       const said =

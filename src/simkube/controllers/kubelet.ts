@@ -114,7 +114,8 @@ function catchUp(lives: PodLives, pod: Pod, life: Life): void {
 
 /** How long Pods wait for their node's boot, and for their image. */
 function createStartTimes(clock: Clock, { startMs, bootMs = 0, pullMs = 0 }: PodTiming) {
-  const [pulledAt, bootedAt] = [new Map<string, number>(), new Map<string, number>()];
+  const pulledAt = new Map<string, number>();
+  const bootedAt = new Map<string, number>();
   const nodeOf = ({ spec }: Pod) => spec?.nodeName ?? "";
   const imageOf = (pod: Pod) => `${nodeOf(pod)} ${pod.spec?.containers[0]?.image ?? ""}`;
   return {

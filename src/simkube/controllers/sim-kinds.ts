@@ -73,7 +73,8 @@ export function typedStore(store: KubeStore): TypedStore {
         (current) => change(current as never) as unknown as SimObject,
       ) as never,
     setStatus: (kind, object, status) => {
-      const [resource, key] = [store.resource(kind), keyOf(object)];
+      const resource = store.resource(kind);
+      const key = keyOf(object);
       if (isSameJson(store.get(resource, key)?.["status"], status)) return;
       store.patch(resource, key, (current) => ({ ...current, status }), { subresource: "status" });
     },

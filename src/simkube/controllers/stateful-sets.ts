@@ -65,7 +65,8 @@ function podWithClaims(
   ordinal: number,
   revision: string,
 ): Pod {
-  const [namespace, name] = [set.metadata.namespace ?? "", `${set.metadata.name}-${ordinal}`];
+  const namespace = set.metadata.namespace ?? "";
+  const name = `${set.metadata.name}-${ordinal}`;
   const { metadata, spec } = set.spec?.template ?? {};
   const claimed = (set.spec?.volumeClaimTemplates ?? []).map((claim) => {
     const key = { namespace, name: `${claim.metadata?.name}-${name}` };

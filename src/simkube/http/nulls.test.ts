@@ -118,18 +118,14 @@ test("a CephCluster with null fields is accepted, and keeps those that its kind 
     };
     // the kind allows some of them; the others are dropped
     expect(spec).toEqual({
-      ...{
-        cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
-        dataDirHostPath: "/var/lib/ours",
-        mon: { count: 3 },
-      },
-      ...{
-        annotations: null,
-        labels: {},
-        resources: null,
-        priorityClassNames: null,
-        placement: {},
-      },
+      cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
+      dataDirHostPath: "/var/lib/ours",
+      mon: { count: 3 },
+      annotations: null,
+      labels: {},
+      resources: null,
+      priorityClassNames: null,
+      placement: {},
       storage: { useAllNodes: true, config: null, nodes: null },
     });
     // server-side apply accepts them unchanged
@@ -186,22 +182,18 @@ function withEachNull(value: unknown, path = ""): [path: string, copy: unknown][
 }
 
 const metadata = {
-  ...{
-    name: "a",
-    generateName: "a",
-    namespace: "rook-ceph",
-    labels: { a: "b" },
-    annotations: { a: "b" },
-    finalizers: ["example.com/a"],
-  },
+  name: "a",
+  generateName: "a",
+  namespace: "rook-ceph",
+  labels: { a: "b" },
+  annotations: { a: "b" },
+  finalizers: ["example.com/a"],
   ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid: "u", controller: true }],
-  ...{
-    uid: "",
-    resourceVersion: "",
-    creationTimestamp: "2026-01-01T00:00:00Z",
-    deletionTimestamp: null,
-    managedFields: [],
-  },
+  uid: "",
+  resourceVersion: "",
+  creationTimestamp: "2026-01-01T00:00:00Z",
+  deletionTimestamp: null,
+  managedFields: [],
 };
 const template = {
   metadata: { labels: { a: "b" } },

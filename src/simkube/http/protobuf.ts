@@ -161,7 +161,8 @@ function bytesOf(value: Buffer | number): Buffer {
 function* wireFields(bytes: Buffer): Generator<readonly [number, Buffer | number]> {
   let at = 0;
   const integer = (): number => {
-    for (let [value, scale] = [0, 1]; ; scale *= 128) {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
       const byte = bytes[at++];
       if (byte === undefined) throw malformed();
       value += (byte % 128) * scale;
@@ -169,8 +170,10 @@ function* wireFields(bytes: Buffer): Generator<readonly [number, Buffer | number
     }
   };
   while (at < bytes.length) {
-    const [tag, value] = [integer(), integer()];
-    const [number, wireType] = [Math.floor(tag / 8), tag % 8];
+    const tag = integer();
+    const value = integer();
+    const number = Math.floor(tag / 8);
+    const wireType = tag % 8;
     if (wireType === 0) yield [number, value];
     else if (wireType === 2 && at + value <= bytes.length) {
       yield [number, bytes.subarray(at, at + value)];

@@ -222,7 +222,7 @@ export const mutants = [
     name: "removes-a-pool-with-images",
     what: "a pool goes with the images in it",
     file: "src/kinds/ceph-block-pool/remove.ts",
-    find: "...(await poolContents({ ceph, ...world.ceph }, pool))",
+    find: "...(await poolContents({ ceph, ...world.ceph }, pool)),",
     put: "",
     workload: "delete-pool-with-images",
     plan: "none",

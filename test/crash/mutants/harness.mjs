@@ -76,8 +76,8 @@ export const mutants = [
     name: "runs-osds-without-disks",
     what: "a simulated OSD runs although nothing is on its disk",
     file: "src/simceph/pods/osd-pod.ts",
-    find: 'const [id = "", device = ""] = ',
-    put: 'if (uuid) return { type: "serve", readyAfterMs: surroundings.readyMs };\n  const [id = "", device = ""] = ',
+    find: "const id = envOf(",
+    put: 'if (uuid) return { type: "serve", readyAfterMs: surroundings.readyMs };\n  const id = envOf(',
     test: "test/crash/harness.test.ts",
   },
   {

@@ -16,7 +16,6 @@ const v8Options = process.env.V8_OPTIONS?.split(" ") ?? [];
  * Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected
  * faults, or `a test`; nothing where it is missed.
  */
-// oxlint-disable-next-line jackdaw/long-functions -- ways to judge that share a bundler and what was judged already
 export async function createJudge() {
   const folder = `${top}build/mutants`;
   await mkdir(folder, { recursive: true });

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { expect, test } from "@jest/globals";
 import { transformSync } from "esbuild";
 import { hasPython } from "../../support/has-python.ts";
@@ -18,6 +19,22 @@ interface Mutant extends Place {
 const top = new URL("../../../", import.meta.url);
 const list = new URL("list.mjs", import.meta.url);
 
+const { applyMutant } = createRequire(import.meta.url)("../../support/apply-mutant.cjs") as {
+  applyMutant: (places: readonly Place[], path: string, text: string) => string;
+};
+
+const mutated = async (file: string, places: readonly Place[]) =>
+  applyMutant(places, `/${file}`, await readFile(new URL(file, top), "utf8"));
+
+test("a mutant finds its place also after the formatter has broken the line", () => {
+  const place = { file: "a.ts", find: "osds.filter((osd) => osd.up && osd.in)", put: "osds" };
+  const broken =
+    "const serving = osds\n  .filter(\n    (osd) =>\n      osd.up &&\n      osd.in,\n  );";
+
+  expect(applyMutant([place], "/a.ts", broken)).toBe("const serving = osds;");
+  expect(() => applyMutant([place], "/a.ts", broken.replace("&&", "||"))).toThrow("0 places");
+});
+
 test("each mutant finds the places that it changes, each once", async () => {
   const { mutants, waiting } = (await import(list.href)) as Record<
     "mutants" | "waiting",
@@ -25,10 +42,8 @@ test("each mutant finds the places that it changes, each once", async () => {
   >;
   const lost: string[] = [];
   for (const { name, and = [], ...first } of [...mutants, ...waiting])
-    for (const { file, find } of [first, ...and]) {
-      const places = (await readFile(new URL(file, top), "utf8")).split(find).length - 1;
-      if (places !== 1) lost.push(`${name}: ${file} has ${places} places that read ${find}`);
-    }
+    for (const place of [first, ...and])
+      await mutated(place.file, [place]).catch((error) => lost.push(`${name}: ${String(error)}`));
   expect(mutants.length).toBeGreaterThan(80);
   expect(lost).toEqual([]);
 });
@@ -39,13 +54,8 @@ async function mutatedTexts(ending: string): Promise<{ name: string; text: strin
   const texts = [];
   for (const { name, and = [], ...first } of mutants) {
     const places = [first, ...and].filter(({ file }) => file.endsWith(ending));
-    for (const [file, changes] of Map.groupBy(places, (place) => place.file)) {
-      const text = changes.reduce(
-        (code, { find, put }) => code.replace(find, () => put),
-        await readFile(new URL(file, top), "utf8"),
-      );
-      texts.push({ name, text });
-    }
+    for (const [file, changes] of Map.groupBy(places, (place) => place.file))
+      texts.push({ name, text: await mutated(file, changes) });
   }
   return texts;
 }

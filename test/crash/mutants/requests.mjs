@@ -64,7 +64,7 @@ export const mutants = [
     name: "works-on-after-its-lease-is-lost",
     what: "that the Lease is lost is logged, and nothing ends",
     file: "src/runtime/manager/manager.ts",
-    find: 'const lost = holding.then((end) => (end === "lost" ? ("lost" as const) : new Promise<never>(() => {})));',
+    find: 'const lost = holding.then((end) => end === "lost" ? ("lost" as const) : new Promise<never>(() => {}));',
     put: "const lost = holding.then(() => new Promise<never>(() => {}));",
     workload: "upgrade",
     plan: "write:pause",

@@ -11,7 +11,10 @@ import type { Drain } from "../../support/drain-node.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../support/test-world.ts";
 import { namespace, readySite, type Site } from "./months-site.ts";
 
-export const [second, minute, hour, day] = [1000, 60_000, 3_600_000, 86_400_000];
+export const second = 1000;
+export const minute = 60_000;
+export const hour = 3_600_000;
+export const day = 86_400_000;
 
 /** How slow the hardware is. */
 export type Hardware = Required<CephPace> & Required<Pick<PodTiming, "bootMs" | "pullMs">>;
@@ -129,7 +132,8 @@ export class Life {
    * skipped.
    */
   async live(ms: number): Promise<void> {
-    const [begun, end] = [this.now, this.now + ms];
+    const begun = this.now;
+    const end = this.now + ms;
     while (this.now < end) {
       const until = Math.min(end, this.#goAboutErrands());
       await this.#reconcileIfDue();

@@ -82,19 +82,15 @@ const small = {
 
 function bucketClass(name: string, reclaimPolicy: string, parameters = {}): SimObject {
   return {
-    ...{
-      apiVersion: "storage.k8s.io/v1",
-      kind: "StorageClass",
-      metadata: { name },
-      provisioner: "rook-ceph.ceph.rook.io/bucket",
-    },
-    ...{
-      reclaimPolicy,
-      parameters: {
-        objectStoreName: "store",
-        objectStoreNamespace: clusterKey.namespace,
-        ...parameters,
-      },
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name },
+    provisioner: "rook-ceph.ceph.rook.io/bucket",
+    reclaimPolicy,
+    parameters: {
+      objectStoreName: "store",
+      objectStoreNamespace: clusterKey.namespace,
+      ...parameters,
     },
   };
 }

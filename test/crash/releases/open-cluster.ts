@@ -34,15 +34,14 @@ export async function openCluster(cluster: RecordedCluster): Promise<CrashWorldS
     ...cluster.objects.map(({ metadata }) => Number(metadata.resourceVersion)),
   );
   const ceph = new Map([...cluster.ceph].map(([fsid, state]) => [fsid, withLaterFields(state)]));
-  const [clock, determined] = [createVirtualClock(cluster.now), createDetermined(cluster.serial)];
+  const clock = createVirtualClock(cluster.now);
+  const determined = createDetermined(cluster.serial);
   const sim = createSimCluster({
-    ...{
-      clock,
-      nodes: around.nodes,
-      disks: () => "",
-      uid: determined.uid,
-      random: determined.bytes,
-    },
+    clock,
+    nodes: around.nodes,
+    disks: () => "",
+    uid: determined.uid,
+    random: determined.bytes,
     from: {
       store: { ...store, objects, version },
       ceph,

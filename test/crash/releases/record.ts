@@ -45,7 +45,8 @@ async function recordRelease(commit: string, file: string | undefined): Promise<
   if (other !== undefined)
     throw new Error(`${clusters} is the record of release ${other.commit}; choose another FILE`);
   await withCheckout(commit, async (tree) => {
-    const [text, offers] = [writeClusters(await recordClusters(tree)), await offersOf(tree)];
+    const text = writeClusters(await recordClusters(tree));
+    const offers = await offersOf(tree);
     write(clusters, text);
     write(`test/releases/${commit}/offers.txt`, `${offers.join("\n")}\n`);
     for (const [name, code] of exampleTests(tree)) write(`test/releases/${commit}/${name}`, code);

@@ -62,7 +62,8 @@ export function readCluster(text: string, name: ClusterName): RecordedCluster {
     text
       .split("\n")
       .flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length) : []));
-  const [shared, [first, ...objects]] = [after("shared"), after(name)];
+  const shared = after("shared");
+  const [first, ...objects] = after(name);
   if (first === undefined) throw new Error(`the record has no cluster ${name}`);
   const untagged = (
     _key: string,

@@ -39,10 +39,8 @@ const poolsOf = (world: CrashWorld): string =>
 const hasCephsKey =
   (entity: string, secret: string, key?: string) =>
   (world: CrashWorld): string | undefined => {
-    const [inCeph, inSecret] = [
-      world.sim.ceph.state()?.entities.get(entity)?.key,
-      keyringKey(world, secret, entity),
-    ];
+    const inCeph = world.sim.ceph.state()?.entities.get(entity)?.key;
+    const inSecret = keyringKey(world, secret, entity);
     if (inCeph === undefined) return `${entity} is not in Ceph`;
     if (key !== undefined && inCeph !== key)
       return `${entity} has another key in Ceph than somebody gave it`;

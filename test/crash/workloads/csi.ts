@@ -51,7 +51,9 @@ function createGroup(world: CrashWorld): void {
   const copies = { replicated: { size: 1, requireSafeReplicaSize: false } };
   const apiVersion = "ceph.rook.io/v1";
   world.user.create(CephFilesystem, {
-    ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
+    apiVersion,
+    kind: "CephFilesystem",
+    metadata: { namespace, name: "myfs" },
     spec: {
       metadataPool: copies,
       dataPools: [{ name: "replicated", ...copies }],
@@ -59,7 +61,9 @@ function createGroup(world: CrashWorld): void {
     },
   });
   world.user.create(CephFilesystemSubVolumeGroup, {
-    ...{ apiVersion, kind: "CephFilesystemSubVolumeGroup", metadata: { namespace, name: group } },
+    apiVersion,
+    kind: "CephFilesystemSubVolumeGroup",
+    metadata: { namespace, name: group },
     spec: { filesystemName: "myfs", clusterID: group },
   });
 }

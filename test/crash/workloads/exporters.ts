@@ -7,7 +7,8 @@ import { installPrometheusOperator, setClusterSpec } from "../user-acts.ts";
 import type { Workload } from "../workload.ts";
 
 const key = { namespace: clusterKey.namespace, name: "rook-ceph-exporter" };
-const [reef, tentacle] = ["quay.io/ceph/ceph:v18.2.7", "quay.io/ceph/ceph:v20.2.4"];
+const reef = "quay.io/ceph/ceph:v18.2.7";
+const tentacle = "quay.io/ceph/ceph:v20.2.4";
 
 const exporterOf = (world: CrashWorld) =>
   world.user.get(Deployment, { ...key, name: `${key.name}-node1` });

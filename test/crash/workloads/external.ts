@@ -52,10 +52,8 @@ function knowsAllMons(world: CrashWorld): string | undefined {
   const { phase, message } = world.user.get(CephCluster, consumer)?.status ?? {};
   if (phase !== "Connected")
     return `the external cluster is not connected: ${message ?? "nothing said"}`;
-  const [listed, all] = [
-    world.user.get(ConfigMap, endpoints)?.data?.["data"],
-    mustGet(world, ConfigMap, endpoints.name).data?.["data"],
-  ];
+  const listed = world.user.get(ConfigMap, endpoints)?.data?.["data"];
+  const all = mustGet(world, ConfigMap, endpoints.name).data?.["data"];
   return listed === all ? undefined : `the consumer knows ${listed ?? "no mon"}, not ${all ?? ""}`;
 }
 

@@ -14,7 +14,8 @@ const { namespace } = clusterKey;
  * Milliseconds in which the Pods that Rook has changed are up again, and in which the operator has
  * taken over.
  */
-const [rooksTurn, operatorsTurn] = [120_000, 600_000];
+const rooksTurn = 120_000;
+const operatorsTurn = 600_000;
 
 /**
  * What must not change while operators do: the identity of the cluster and its data, and what

@@ -39,7 +39,8 @@ function begin(world: CrashWorld, spec: CephClusterSpec = {}): void {
 
 /** A sentence unless exactly the users that match have new keys, and no key is pending. */
 function hasNewKeys(world: CrashWorld, users: RegExp): string | undefined {
-  const [before, now] = [begun.get(world)?.keys ?? new Map<string, string>(), keysIn(world)];
+  const before = begun.get(world)?.keys ?? new Map<string, string>();
+  const now = keysIn(world);
   const wrong = [...before].find(
     ([entity, key]) => users.test(entity) === (now.get(entity) === key),
   )?.[0];

@@ -23,15 +23,15 @@ const jackdaw = (...args: string[]) =>
 
 const metadata = (name: string) => ({ name, namespace: "default" });
 const volumeClaim = (name: string, storageClassName: string, mode: string) => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: metadata(name) },
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: metadata(name),
   spec: { storageClassName, accessModes: [mode], resources: { requests: { storage: "1Gi" } } },
 });
 const bucketClaim = {
-  ...{
-    apiVersion: "objectbucket.io/v1alpha1",
-    kind: "ObjectBucketClaim",
-    metadata: metadata("photos"),
-  },
+  apiVersion: "objectbucket.io/v1alpha1",
+  kind: "ObjectBucketClaim",
+  metadata: metadata("photos"),
   spec: { storageClassName: "ceph-bucket", generateBucketName: "photos" },
 };
 
@@ -39,12 +39,15 @@ const bucketClaim = {
 async function startApplication(): Promise<void> {
   const volumes = ["block", "shared"];
   const container = {
-    ...{ name: "shell", image: await testCluster.cephImage(), command: ["sleep", "infinity"] },
+    name: "shell",
+    image: await testCluster.cephImage(),
+    command: ["sleep", "infinity"],
     volumeMounts: volumes.map((name) => ({ name, mountPath: `/${name}` })),
     envFrom: [{ configMapRef: { name: "photos" } }, { secretRef: { name: "photos" } }],
   };
   const spec = {
-    ...{ ...kernelNode.scheduling, containers: [container] },
+    ...kernelNode.scheduling,
+    containers: [container],
     volumes: volumes.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
   };
   const pod = { apiVersion: "v1", kind: "Pod", metadata: metadata("application"), spec };
@@ -81,7 +84,8 @@ const readData = () =>
   inApplication("sha256sum </block/file; sha256sum </shared/file; s3 | sha256sum");
 
 const storageOn = (node: string, device: object) => ({
-  ...{ useAllNodes: false, useAllDevices: false },
+  useAllNodes: false,
+  useAllDevices: false,
   nodes: [{ name: node, devices: [device] }],
 });
 
@@ -204,7 +208,8 @@ describe("the same with an encrypted OSD", () => {
   });
 
   test("after etcd and the mon's folder were lost, from a backup that is older than the data", async () => {
-    const [key, backup] = [join(folder, "key"), join(folder, "backup.age")];
+    const key = join(folder, "key");
+    const backup = join(folder, "backup.age");
     await backUpWithCronJob((await jackdaw("backup", "--new-key", key)).trim(), backup);
     const written = await writeData();
     const putBack = await keepDisk(kernelNode.name);

@@ -18,7 +18,7 @@ function claim(name: string, storageClassName = name): Promise<void> {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
     metadata: { namespace: "default", name },
-    ...{ spec },
+    spec,
   });
 }
 
@@ -32,7 +32,7 @@ async function claimWith(
   await applyObjects({
     ...found,
     metadata: { name },
-    ...{ parameters: { ...found.parameters, ...parameters } },
+    parameters: { ...found.parameters, ...parameters },
   });
   await claim(name);
 }

@@ -85,16 +85,12 @@ describe("volumes that a Pod keeps writing to", () => {
       cephClusterSpec: {
         storage,
         // Debian's build of 18.2 has neither a dashboard nor the mgr's module crash
-        ...{
-          dashboard: { enabled: false },
-          crashCollector: { disable: true },
-          logCollector: { enabled: false },
-          mgr: { count: 1 },
-        },
-        ...{
-          mon: { allowMultiplePerNode: true },
-          healthCheck: { daemonHealth: { mon: { timeout: "20s" } } },
-        },
+        dashboard: { enabled: false },
+        crashCollector: { disable: true },
+        logCollector: { enabled: false },
+        mgr: { count: 1 },
+        mon: { allowMultiplePerNode: true },
+        healthCheck: { daemonHealth: { mon: { timeout: "20s" } } },
         cephConfig: { global: { mon_data_avail_warn: "1", osd_memory_target: "1073741824" } },
         resources: {
           mon: none,

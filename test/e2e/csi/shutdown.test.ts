@@ -68,7 +68,8 @@ async function createAccount(): Promise<void> {
 function createReader(): Promise<unknown> {
   const labels = { app: "reader" };
   const spec = {
-    ...{ ...kernelNode.scheduling, terminationGracePeriodSeconds: 1 },
+    ...kernelNode.scheduling,
+    terminationGracePeriodSeconds: 1,
     containers: [
       {
         name: "main",

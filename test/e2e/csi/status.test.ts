@@ -26,7 +26,9 @@ const dataDir = "/var/lib/rook";
 let reader: Reader;
 
 const claimOf = (name: string, storageClassName: string) => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { namespace: "default", name } },
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: { namespace: "default", name },
   spec: {
     storageClassName,
     accessModes: ["ReadWriteOnce"],

@@ -106,7 +106,8 @@ describe("OSDs on volume claims", () => {
   });
 
   test("use all their volumes, and a portable one is a host of its own", async () => {
-    const [first, second] = [await osdOf("locked"), await osdOf("open")];
+    const first = await osdOf("locked");
+    const second = await osdOf("open");
 
     expect(await ceph("osd", "metadata", String(first.id))).toMatchObject({
       bluefs_dedicated_db: "1",
@@ -155,7 +156,7 @@ describe("OSDs on volume claims", () => {
       kind: "Secret",
       metadata: { name: "vault-ca", namespace },
       stringData: { cert: vault.ca },
-    } as Secret);
+    });
     const login = { VAULT_AUTH_METHOD: "kubernetes", VAULT_AUTH_KUBERNETES_ROLE: "osds" };
     const before = await osdOf("open");
 
@@ -199,11 +200,9 @@ describe("OSDs on volume claims", () => {
   }, 1_200_000);
 
   test("one is replaced by a new volume under its id, and its old volume is closed and wiped", async () => {
-    const [before, disk, passphrase] = [
-      await osdOf("open"),
-      await diskOf("open"),
-      await inVault("open"),
-    ];
+    const before = await osdOf("open");
+    const disk = await diskOf("open");
+    const passphrase = await inVault("open");
     await kubectl([
       "annotate",
       "-n",

@@ -51,7 +51,8 @@ print("RESULT", json.dumps({"stops": stops, "known": sorted(known), "answer": js
 `;
 
 describe("the creation of OSDs on logical volumes", () => {
-  let [disk, metadataDevice] = ["", ""];
+  let disk = "";
+  let metadataDevice = "";
 
   beforeAll(async () => {
     await testCluster.up(1);

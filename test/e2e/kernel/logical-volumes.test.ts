@@ -22,7 +22,10 @@ import { commandsOf } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const bay = (number: number) => `/dev/disk/by-path/bay${number}`;
-const [ofEncrypted, ofPlain, ofMetadata, ofUser] = [bay(0), bay(1), bay(2), bay(3)];
+const ofEncrypted = bay(0);
+const ofPlain = bay(1);
+const ofMetadata = bay(2);
+const ofUser = bay(3);
 const metadata = { metadataDevice: ofMetadata, databaseSizeMB: "1024" };
 const devices = [
   { name: ofEncrypted, config: { ...metadata, walSizeMB: "256", encryptedDevice: "true" } },
@@ -66,7 +69,8 @@ describe("OSDs on logical volumes", () => {
   afterAll(() => testCluster.down());
 
   test("have their databases on the metadata device, in the form that ceph-volume lists", async () => {
-    const [encrypted, plain] = [await idOn(ofEncrypted), await idOn(ofPlain)];
+    const encrypted = await idOn(ofEncrypted);
+    const plain = await idOn(ofPlain);
     const found = await listed();
 
     expect(await ceph("osd", "metadata", String(encrypted))).toMatchObject({

@@ -18,7 +18,8 @@ const osdZero = async () =>
   (await ceph<{ osds: { up: number; up_from: number; uuid: string }[] }>("osd", "dump")).osds[0];
 
 describe("the node with its own kernel", () => {
-  let [ofOsd, spare] = ["", ""];
+  let ofOsd = "";
+  let spare = "";
 
   beforeAll(async () => {
     await testCluster.up(1);
@@ -62,7 +63,8 @@ describe("the node with its own kernel", () => {
   test("keeps the OSD's data over a power cut, after which its disk has another name", async () => {
     await toolbox(["ceph", "osd", "pool", "create", "kept", "1"]);
     await toolbox(["rados", "-p", "kept", "put", "keepsake", "-"], { input: "words" });
-    const [before, name] = [await osdZero(), await kernelNode.kernelNameOf(ofOsd)];
+    const before = await osdZero();
+    const name = await kernelNode.kernelNameOf(ofOsd);
 
     await kernelNode.reboot({ shufflesDisks: true });
 
@@ -107,11 +109,15 @@ describe("the node with its own kernel", () => {
       accessModes: ["ReadWriteOnce"],
     };
     const claim = {
-      ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata },
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata,
       spec: { ...request, resources: { requests: { storage: "1Gi" } } },
     };
     const container = {
-      ...{ name: "writer", image: await testCluster.cephImage(), command: ["sleep", "infinity"] },
+      name: "writer",
+      image: await testCluster.cephImage(),
+      command: ["sleep", "infinity"],
       volumeDevices: [{ name: "disk", devicePath: "/disk" }],
     };
     const volumes = [{ name: "disk", persistentVolumeClaim: { claimName: "writer" } }];

@@ -45,18 +45,14 @@ async function startBroker({ network }: RgwAlone, folder: string) {
   await writeFile(join(folder, "definitions.json"), JSON.stringify(definitions));
   await writeFile(join(folder, "rabbitmq.conf"), `load_definitions = ${folder}/definitions.json\n`);
   const env = {
-    ...{
-      PATH,
-      HOME: folder,
-      LANG: "C.UTF-8",
-      RABBITMQ_NODENAME: "rabbit@localhost",
-      RABBITMQ_CONFIG_FILE: join(folder, "rabbitmq"),
-    },
-    ...{
-      RABBITMQ_MNESIA_BASE: folder,
-      RABBITMQ_LOG_BASE: folder,
-      RABBITMQ_ENABLED_PLUGINS_FILE: join(folder, "plugins"),
-    },
+    PATH,
+    HOME: folder,
+    LANG: "C.UTF-8",
+    RABBITMQ_NODENAME: "rabbit@localhost",
+    RABBITMQ_CONFIG_FILE: join(folder, "rabbitmq"),
+    RABBITMQ_MNESIA_BASE: folder,
+    RABBITMQ_LOG_BASE: folder,
+    RABBITMQ_ENABLED_PLUGINS_FILE: join(folder, "plugins"),
   };
   // Erlang's helpers end with the first process of their namespace
   const contained = [`--net=${network}`, "unshare", "--pid", "--fork", "--kill-child"];

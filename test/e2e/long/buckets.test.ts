@@ -63,10 +63,8 @@ function whenReason(where: string, kind: string, name: string, reason: string): 
  */
 async function clientOf(where: string, name: string): Promise<(script: string) => Promise<string>> {
   const { data = {} } = await getObject<Secret>(where, "secret", name);
-  const [accessKey, secretKey] = [
-    data["AccessKey"] ?? data["AWS_ACCESS_KEY_ID"],
-    data["SecretKey"] ?? data["AWS_SECRET_ACCESS_KEY"],
-  ];
+  const accessKey = data["AccessKey"] ?? data["AWS_ACCESS_KEY_ID"];
+  const secretKey = data["SecretKey"] ?? data["AWS_SECRET_ACCESS_KEY"];
   const bucket = data["AccessKey"]
     ? {}
     : ((await getObject<ConfigMap>(where, "configmap", name)).data ?? {});

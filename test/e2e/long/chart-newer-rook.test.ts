@@ -44,7 +44,8 @@ function csiObjects(tag: string, images: Readonly<Record<string, string>>): obje
     metadata: { labels },
     spec: { containers: [{ name: "manager", image: `quay.io/cephcsi/ceph-csi-operator:${tag}` }] },
   };
-  const [apiVersion, name] = ["rbac.authorization.k8s.io/v1", "ceph-csi-manager-role"];
+  const apiVersion = "rbac.authorization.k8s.io/v1";
+  const name = "ceph-csi-manager-role";
   const rules = [
     { apiGroups: ["csi.ceph.io"], resources: ["clientprofilereplications"], verbs: ["list"] },
   ];

@@ -83,13 +83,13 @@ describe("the cluster chart with the spec of a real cluster", () => {
 
   test.each(numbers)("%s renders objects that the API server accepts", async (number) => {
     const lines = await dryRun(await render(number));
-    const [unknown, others] = [
-      lines.flatMap(
-        (line) =>
-          /^Warning: unknown field "(.*)"$/.exec(line)?.[1]?.replaceAll(/\[\d+\]/g, "[]") ?? [],
-      ),
-      lines.filter((line) => !/^Warning: unknown field|created \(server dry run\)$/.test(line)),
-    ];
+    const unknown = lines.flatMap(
+      (line) =>
+        /^Warning: unknown field "(.*)"$/.exec(line)?.[1]?.replaceAll(/\[\d+\]/g, "[]") ?? [],
+    );
+    const others = lines.filter(
+      (line) => !/^Warning: unknown field|created \(server dry run\)$/.test(line),
+    );
 
     expect([...new Set(unknown)].sort()).toEqual(unknownFieldsOf(number).sort());
     const isRefused =

@@ -63,14 +63,15 @@ describe.each([
     });
 
     expect(JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "")).toEqual({
-      ...{
-        empty: 0,
-        state: ["exists", "new"],
-        damaged: "halfWiped",
-        restored: "halfWiped",
-        ...(release.hasCopies && { repaired: 0 }),
-      },
-      ...{ replaced: 0, place: [["nvme", 6]], interrupted: 0, damagedAgain: "halfWiped" },
+      empty: 0,
+      state: ["exists", "new"],
+      damaged: "halfWiped",
+      restored: "halfWiped",
+      ...(release.hasCopies && { repaired: 0 }),
+      replaced: 0,
+      place: [["nvme", 6]],
+      interrupted: 0,
+      damagedAgain: "halfWiped",
     });
   }, 600_000);
 });

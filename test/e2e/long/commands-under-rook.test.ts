@@ -23,7 +23,8 @@ spec: { replicated: { size: 1, requireSafeReplicaSize: false } }`;
 
 describe("the single program under Rook's operator", () => {
   let reader: Reader;
-  let [empty, formatted] = ["", ""];
+  let empty = "";
+  let formatted = "";
   /**
    * Gives what the commands print, and the exit code of the last, for the account with the page's
    * rights.

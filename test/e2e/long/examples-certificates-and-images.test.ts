@@ -118,11 +118,9 @@ describe("certificates", () => {
     const { data = {} } = await getObject<Secret>("default", "secret", spec.secretName);
     for (const [name, value] of Object.entries(data))
       await writeFile(join(folder, name), atob(value));
-    const [ca, certificate, key] = [
-      join(folder, "ca.crt"),
-      join(folder, "tls.crt"),
-      join(folder, "tls.key"),
-    ];
+    const ca = join(folder, "ca.crt");
+    const certificate = join(folder, "tls.crt");
+    const key = join(folder, "tls.key");
     await run("openssl", [
       "verify",
       "-x509_strict",
@@ -264,11 +262,9 @@ describe("images", () => {
   beforeAll(async () => {
     await installPackage("buildah");
     await installPackage("docker-registry");
-    const [layer, tar, config] = [
-      join(folder, "layer"),
-      join(folder, "builder.tar"),
-      join(folder, "registry.yaml"),
-    ];
+    const layer = join(folder, "layer");
+    const tar = join(folder, "builder.tar");
+    const config = join(folder, "registry.yaml");
     await run("bash", ["-ec", standIn, layer]);
     const options = [
       "--base",

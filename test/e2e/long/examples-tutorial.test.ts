@@ -63,7 +63,8 @@ async function during(command: string, use: () => Promise<void>): Promise<void> 
  */
 async function loadImage(tag: string): Promise<void> {
   const dockerfile = await readFile(join(folder.path, "Dockerfile"), "utf8");
-  const [layer, tar] = [join(root, "layer"), join(root, "image.tar")];
+  const layer = join(root, "layer");
+  const tar = join(root, "image.tar");
   await cp(process.execPath, join(layer, "usr/local/bin/node"));
   await mkdir(join(layer, "app"));
   for (const [, from, to] of dockerfile.matchAll(/^COPY (.+) (\S+)$/gm))

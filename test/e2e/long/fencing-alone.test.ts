@@ -51,10 +51,8 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
     const { ceph, exec, stop } = await startRgwAlone(suite, preparation);
     const images = ["used", "unused"].map((name) => ({ pool: "images", namespace: "", name }));
     const clients = () => imageClients(ceph, images, "node1");
-    const [itself, none] = [
-      [expect.stringContaining(`${address}:0/`)],
-      { answering: [], silent: [], recorded: [] },
-    ];
+    const itself = [expect.stringContaining(`${address}:0/`)];
+    const none = { answering: [], silent: [], recorded: [] };
     const fence = {
       node: "node1",
       bootID: "boot",

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { HealthReport } from "../../../src/ceph/commands/health.ts";
 import type { Deployment, PersistentVolumeClaim, Pod } from "../../../src/kube/kinds.ts";
-import type { KubeObject } from "../../../src/kube/object.ts";
 import { serviceMonitorDefinition } from "../../support/service-monitor-definition.ts";
 import {
   ceph,
@@ -355,16 +354,14 @@ describe("fields of a running cluster", () => {
       kind: "PersistentVolume",
       metadata: { name: "for-a-mon" },
       spec: {
-        ...{
-          storageClassName,
-          accessModes: ["ReadWriteOnce"],
-          capacity: { storage: "5Gi" },
-          persistentVolumeReclaimPolicy: "Retain",
-        },
+        storageClassName,
+        accessModes: ["ReadWriteOnce"],
+        capacity: { storage: "5Gi" },
+        persistentVolumeReclaimPolicy: "Retain",
         hostPath: { path: "/var/lib/volume-for-a-mon", type: "DirectoryOrCreate" },
         nodeAffinity: { required: { nodeSelectorTerms } },
       },
-    } as KubeObject);
+    });
     await set({
       mon: {
         volumeClaimTemplate: {

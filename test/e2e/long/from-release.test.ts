@@ -41,7 +41,8 @@ const children = [
 /** Builds the image of a release from its commit, and deploys it with its own manifests. */
 async function deployRelease(commit: string): Promise<void> {
   await withCheckout(commit, async (tree) => {
-    const [image, tar] = [`jackdaw/operator:${commit}`, join(tree, "operator.tar")];
+    const image = `jackdaw/operator:${commit}`;
+    const tar = join(tree, "operator.tar");
     await run("npm", ["run", "--silent", "--prefix", tree, "build"]);
     await run(join(tree, "test/cluster/operator-image"), [tar, image], { seconds: 300 });
     await testCluster.loadImage(tar);
@@ -166,11 +167,9 @@ describe.each(releases)("a cluster of release $commit", ({ commit }) => {
       "cd /mnt && for n in $(seq 10); do head -c 500000 /dev/urandom >$n; done && sha256sum $(seq 10) >/tmp/sums",
     );
     await fuseClient.unmount("/mnt");
-    const [before, revisionsBefore, movesToMsgr2] = [
-      await identity(),
-      await revisions(),
-      await hasMsgr1(),
-    ];
+    const before = await identity();
+    const revisionsBefore = await revisions();
+    const movesToMsgr2 = await hasMsgr1();
     await startClientLoad("blocks");
     const began = Date.now();
 

@@ -46,10 +46,8 @@ beforeAll(async () => {
     exec: (call) => inPod(call),
   });
   folder = await mkdtemp(join(tmpdir(), "jackdaw-direct-"));
-  const [clusters, contexts] = [
-    [{ name: "a", cluster: { server: server.url } }],
-    [{ name: "a", context: { cluster: "a" } }],
-  ];
+  const clusters = [{ name: "a", cluster: { server: server.url } }];
+  const contexts = [{ name: "a", context: { cluster: "a" } }];
   await writeFile(
     join(folder, "config"),
     stringify({ "current-context": "a", clusters, contexts }),

@@ -139,10 +139,8 @@ async function waitForGeneration(wanted: number): Promise<void> {
   await eventually(
     `all daemons run with keys of generation ${wanted}`,
     async () => {
-      const [cluster, filesystem] = [
-        await readCephCluster(),
-        await getObject<CephClusterObject>(namespace, "cephfilesystem", "myfs"),
-      ];
+      const cluster = await readCephCluster();
+      const filesystem = await getObject<CephClusterObject>(namespace, "cephfilesystem", "myfs");
       const said = [cluster, filesystem]
         .map(({ status }) => status?.conditions?.find(({ type }) => type === "Ready")?.message)
         .join(" | ");
@@ -215,7 +213,9 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
   test(
     "one patch updates all daemons and replaces their keys, while a client writes",
     async () => {
-      const [oldAdmin, key, before] = [await adminKey(), await clientKey(), await revisions()];
+      const oldAdmin = await adminKey();
+      const key = await clientKey();
+      const before = await revisions();
       await fuseClient.run(
         `mkdir -p /mnt; ceph-fuse -n client.app --key=${key} --client_fs myfs --log-to-stderr=false /mnt >/dev/null 2>&1`,
       );
@@ -363,7 +363,8 @@ describe("keys of a cluster that goes from Ceph 18.2 to 20.2", () => {
   test(
     "the next rotation restarts each daemon once, and none of them exits",
     async () => {
-      const [before, old] = [await revisions(), await keysInCeph()];
+      const before = await revisions();
+      const old = await keysInCeph();
       await patchCluster({ security: { cephx: { daemon: generation(3) } } });
       await waitForGeneration(3);
 

@@ -66,7 +66,8 @@ describe("exec on a real kubelet", () => {
 
   test("runs a command with input through a gateway that lacks version 5 of the protocol", async () => {
     const direct = await credentialsWith();
-    const [{ hostname: host, port }, tls] = [new URL(direct.server), await direct.tls()];
+    const { hostname: host, port } = new URL(direct.server);
+    const tls = await direct.tls();
     const server = createServer().on("upgrade", ({ url, rawHeaders }, client) => {
       // the server refuses a protocol that it does not know
       const headers = rawHeaders.map((each, at) =>

@@ -47,7 +47,7 @@ describe("a cluster whose image is like Ceph's official one", () => {
       devices,
       config: { osd_pool_default_size: "1" },
     });
-    await applyObjects({ ...cluster, ...{ spec: { ...cluster.spec, cephVersion: { image } } } });
+    await applyObjects({ ...cluster, spec: { ...cluster.spec, cephVersion: { image } } });
     await waitForReady(400);
     await deployToolbox();
   }, 1_500_000);

@@ -107,7 +107,7 @@ async function startNotifications(): Promise<KubeObject[]> {
     {
       ...bucketClass,
       parameters: { ...bucketClass.parameters, objectStoreName: "west-store" },
-    } as KubeObject,
+    },
     claimOf("default", "pictures", { "bucket-notification-new-pictures": "new-pictures" }),
   );
   // a notification without claims is Ready at once

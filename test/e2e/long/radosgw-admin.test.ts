@@ -28,11 +28,9 @@ const shared = {
 
 /** What the operator reads of a site, without ids. */
 async function siteIn(ceph: Ceph): Promise<unknown> {
-  const [zone, group, period] = [
-    await getZone(ceph, site),
-    await getZoneGroup(ceph, site),
-    await getPeriod(ceph, site.realm),
-  ];
+  const zone = await getZone(ceph, site);
+  const group = await getZoneGroup(ceph, site);
+  const period = await getPeriod(ceph, site.realm);
   const zones = group?.zones.map(({ id, name, endpoints }) => [
     name,
     endpoints,
@@ -62,7 +60,8 @@ async function story(ceph: Ceph): Promise<unknown[]> {
     told.push([words, await radosgwAdmin(ceph, words, site, options).then(() => "done", failed)]);
   };
   const settle = async () => {
-    const [zone, group] = [await getZone(ceph, site), await getZoneGroup(ceph, site)];
+    const zone = await getZone(ceph, site);
+    const group = await getZoneGroup(ceph, site);
     const placed = zone && group && (await ensurePlacements(ceph, site, { zone, group }, shared));
     told.push([
       "committed",

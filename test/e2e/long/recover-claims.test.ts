@@ -65,7 +65,7 @@ describe("jackdaw recover with mons and OSDs on claims", () => {
       metadata: { namespace, name: "pool" },
       spec: { replicated: { size: 3 } },
     };
-    await applyObjects({ ...cluster, spec } as typeof cluster, pool);
+    await applyObjects({ ...cluster, spec }, pool);
     await waitForReady(300);
     await kubectl(
       ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=120s", "cephblockpool/pool"],

@@ -44,7 +44,7 @@ async function applyAll(): Promise<void> {
   await applyObjects({
     ...cluster,
     spec: { ...cluster.spec, network, dashboard: { enabled: false } },
-  } as typeof cluster);
+  });
   await applyStorage();
 }
 
@@ -152,11 +152,9 @@ describe("jackdaw recover on the host network, with msgr2 alone, two disks on a 
     "prefers a sound store to one with a damaged table file, and mounted volumes go on",
     async () => {
       const [damaged = "", sound = "", lost = ""] = await monIds();
-      const [ofDamaged, ofSound, ofLost] = [
-        await nodeOfMon(damaged),
-        await nodeOfMon(sound),
-        await nodeOfMon(lost),
-      ];
+      const ofDamaged = await nodeOfMon(damaged);
+      const ofSound = await nodeOfMon(sound);
+      const ofLost = await nodeOfMon(lost);
       // a start moves the store's log into a table file
       await scaleMons([damaged], 0);
       await scaleMons([damaged], 1);

@@ -39,23 +39,17 @@ async function withBucket(script: string): Promise<string> {
   const endpoint = `http://${spec?.clusterIP}:${bucket["BUCKET_PORT"]}`;
   const env = {
     ...Object.fromEntries(Object.entries(keys).map(([name, value]) => [name, atob(value)])),
-    ...{
-      HOME: folder,
-      BUCKET: `:s3:${bucket["BUCKET_NAME"]}`,
-      http_proxy: "",
-      HTTP_PROXY: "",
-      AWS_CA_BUNDLE: "",
-    },
-    ...{
-      RESTIC_REPOSITORY: `s3:${endpoint}/${bucket["BUCKET_NAME"]}/restic`,
-      RESTIC_PASSWORD: "password",
-    },
-    ...{
-      RCLONE_S3_PROVIDER: "Ceph",
-      RCLONE_S3_ENV_AUTH: "true",
-      RCLONE_S3_ENDPOINT: endpoint,
-      RCLONE_S3_UPLOAD_CUTOFF: "5M",
-    },
+    HOME: folder,
+    BUCKET: `:s3:${bucket["BUCKET_NAME"]}`,
+    http_proxy: "",
+    HTTP_PROXY: "",
+    AWS_CA_BUNDLE: "",
+    RESTIC_REPOSITORY: `s3:${endpoint}/${bucket["BUCKET_NAME"]}/restic`,
+    RESTIC_PASSWORD: "password",
+    RCLONE_S3_PROVIDER: "Ceph",
+    RCLONE_S3_ENV_AUTH: "true",
+    RCLONE_S3_ENDPOINT: endpoint,
+    RCLONE_S3_UPLOAD_CUTOFF: "5M",
   };
   return run(
     "nsenter",

@@ -61,7 +61,7 @@ describe("a cluster with one mon on two nodes, with aes keys and encrypted conne
       security: { cephx: { daemon: { keyType: "aes" } } },
       network: { connections: { encryption: { enabled: true } } },
     };
-    await applyObjects({ ...cluster, ...{ spec: { ...cluster.spec, ...own } } });
+    await applyObjects({ ...cluster, spec: { ...cluster.spec, ...own } });
     await waitForReady(400);
     await deployToolbox();
   });

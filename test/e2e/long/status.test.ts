@@ -32,13 +32,13 @@ const patch = (object: string, spec: object) =>
 
 /** A static volume in the pool `images`, for the claim `default/db`. */
 const volume = {
-  ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "pvc-1" } },
+  apiVersion: "v1",
+  kind: "PersistentVolume",
+  metadata: { name: "pvc-1" },
   spec: {
-    ...{
-      capacity: { storage: "1Gi" },
-      accessModes: ["ReadWriteOnce"],
-      claimRef: { namespace: "default", name: "db" },
-    },
+    capacity: { storage: "1Gi" },
+    accessModes: ["ReadWriteOnce"],
+    claimRef: { namespace: "default", name: "db" },
     csi: {
       driver,
       volumeHandle: "db",

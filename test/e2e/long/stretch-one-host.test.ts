@@ -46,10 +46,7 @@ describe("a stretch cluster with one node in each zone", () => {
       replicated: { size: 4 },
       parameters: { pg_autoscale_mode: "off", pg_num: "8" },
     };
-    await applyObjects(
-      { ...rest, spec: { ...spec, ...small, mon } } as KubeObject,
-      { ...pool, spec: copies } as KubeObject,
-    );
+    await applyObjects({ ...rest, spec: { ...spec, ...small, mon } }, { ...pool, spec: copies });
     await waitForReady(420);
     await kubectl(["cordon", "node2"]);
     await deployToolbox();
@@ -64,7 +61,8 @@ describe("a stretch cluster with one node in each zone", () => {
 
   test("gets its mons' addresses back after their Services are restored with other ones", async () => {
     await put("before");
-    const [services, before] = [await monServices(), await addresses()];
+    const services = await monServices();
+    const before = await addresses();
     await operator.scale(0);
     await kubectl(["delete", "services", "-n", namespace, "-l", "app=rook-ceph-mon"]);
     // as a backup tool restores them: without their addresses and owners

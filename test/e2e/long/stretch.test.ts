@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { KubeObject } from "../../../src/kube/index.ts";
 import { stretchMons, zoneLabel } from "../../support/stretch-cluster.ts";
 import {
   type CephStatus,
@@ -57,7 +56,7 @@ describe("a stretch cluster of five nodes", () => {
       kind: "CephBlockPool",
       metadata: { name: "data", namespace },
     };
-    await applyObjects({ ...pool, spec: copies } as KubeObject);
+    await applyObjects({ ...pool, spec: copies });
     await reader.write(
       "manifests/cluster.yaml",
       JSON.stringify({ ...rest, spec: { ...spec, ...small, mon: stretchMons, placement } }),

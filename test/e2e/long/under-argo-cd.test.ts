@@ -103,10 +103,8 @@ describe("the documented Applications under Argo CD", () => {
   });
 
   test("without deletionProtection, leave the pruned pools in service until a user cancels their deletion", async () => {
-    const [others, mdss] = [
-      await daemons("ceph_daemon_type in (mon,mgr,osd,rgw)"),
-      await daemons("ceph_daemon_type=mds"),
-    ];
+    const others = await daemons("ceph_daemon_type in (mon,mgr,osd,rgw)");
+    const mdss = await daemons("ceph_daemon_type=mds");
     const unprotected = { ...values, deletionProtection: false };
     const policy = expect.stringMatching(/^ValidatingAdmissionPolicy/);
     await argo.apply(cluster, unprotected);

@@ -29,7 +29,9 @@ const logs = join(top, "build/argo-cd");
 const logOf = (program: string) => join(logs, `${program}.log`);
 
 const defaultProject = {
-  ...{ apiVersion: "argoproj.io/v1alpha1", kind: "AppProject", metadata: { name: "default" } },
+  apiVersion: "argoproj.io/v1alpha1",
+  kind: "AppProject",
+  metadata: { name: "default" },
   spec: {
     sourceRepos: ["*"],
     destinations: [{ server: "*", namespace: "*" }],
@@ -268,7 +270,8 @@ export class ArgoCd {
   }
 
   private async startPrograms(): Promise<void> {
-    const [redis, repoServer] = [await freePort(), await freePort()];
+    const redis = await freePort();
+    const repoServer = await freePort();
     await mkdir(logs, { recursive: true });
     await symlink(helmPrograms[4], join(this.folder, "helm"));
     const cache = `--redis=127.0.0.1:${redis}`;
@@ -281,46 +284,37 @@ export class ArgoCd {
       "",
     ]);
     await this.spawn("argocd", "argocd-repo-server", [
-      ...[
-        cache,
-        "--address=127.0.0.1",
-        `--port=${repoServer}`,
-        "--metrics-address=127.0.0.1",
-        "--metrics-port=0",
-      ],
+      cache,
+      "--address=127.0.0.1",
+      `--port=${repoServer}`,
+      "--metrics-address=127.0.0.1",
+      "--metrics-port=0",
     ]);
     await this.spawn("argocd", "argocd-application-controller", [
-      ...[
-        cache,
-        `--repo-server=127.0.0.1:${repoServer}`,
-        `--namespace=${home}`,
-        "--metrics-port=0",
-        "--persist-resource-health",
-      ],
+      cache,
+      `--repo-server=127.0.0.1:${repoServer}`,
+      `--namespace=${home}`,
+      "--metrics-port=0",
+      "--persist-resource-health",
       "--repo-server-timeout-seconds=300",
       // only its periodic comparison notices that a CRD has become healthy
-      ...["--app-resync=60", "--app-resync-jitter=0"],
+      "--app-resync=60",
+      "--app-resync-jitter=0",
     ]);
   }
 
   private async spawn(program: string, name: string, args: readonly string[]): Promise<void> {
     const env = {
-      ...{
-        PATH: [this.folder, programs, process.env["PATH"]].join(delimiter),
-        HOME: this.folder,
-        TMPDIR: this.folder,
-      },
-      ...{
-        KUBECONFIG: this.kubeconfig,
-        ARGOCD_FAKE_IN_CLUSTER: "true",
-        ARGOCD_BINARY_NAME: name,
-        ARGOCD_GPG_ENABLED: "false",
-      },
-      ...{
-        ARGOCD_ASK_PASS_SOCK: join(this.folder, "ask.sock"),
-        ARGOCD_PLUGINSOCKFILEPATH: this.folder,
-        ARGOCD_EXEC_TIMEOUT: "5m",
-      },
+      PATH: [this.folder, programs, process.env["PATH"]].join(delimiter),
+      HOME: this.folder,
+      TMPDIR: this.folder,
+      KUBECONFIG: this.kubeconfig,
+      ARGOCD_FAKE_IN_CLUSTER: "true",
+      ARGOCD_BINARY_NAME: name,
+      ARGOCD_GPG_ENABLED: "false",
+      ARGOCD_ASK_PASS_SOCK: join(this.folder, "ask.sock"),
+      ARGOCD_PLUGINSOCKFILEPATH: this.folder,
+      ARGOCD_EXEC_TIMEOUT: "5m",
     };
     const log = await open(logOf(name), "w");
     const child = spawn(join(programs, program), args, {

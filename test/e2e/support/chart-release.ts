@@ -19,7 +19,8 @@ export const namesOf = async (kind: string) =>
  * The typical cluster of a home laboratory, as arguments of Helm; `storage` replaces its `storage`.
  */
 export const homeValues = (storage?: object) => [
-  ...["--values", join(top, "test/charts/home-cluster.yaml")],
+  "--values",
+  join(top, "test/charts/home-cluster.yaml"),
   ...(storage === undefined
     ? []
     : ["--set-json", `cephClusterSpec.storage=${JSON.stringify(storage)}`]),

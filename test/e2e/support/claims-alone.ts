@@ -111,7 +111,8 @@ async function checkReservedOwners(alone: RgwAlone): Promise<void> {
 
 async function checkTwoClusters(alone: RgwAlone): Promise<void> {
   const { ceph, gateway } = alone;
-  const [production, staging] = [await createScene(alone), await createScene(alone)];
+  const production = await createScene(alone);
+  const staging = await createScene(alone);
   await production.create(Claim, "apps/live", claimOf("live", {}, "kept"));
   const first = await production.clientOf("apps/live");
   await first("PUT", "/live/note", "text");
@@ -150,7 +151,8 @@ async function checkShared(alone: RgwAlone): Promise<void> {
     await Promise.all(guests.map((path) => create(Claim, path, { storageClassName: "shared" }))),
   ).toEqual(guests.map(() => ready));
 
-  const [owner, clients] = [await clientOf("owner"), await Promise.all(guests.map(clientOf))];
+  const owner = await clientOf("owner");
+  const clients = await Promise.all(guests.map(clientOf));
   expect(
     await Promise.all(clients.map((guest, index) => guest("PUT", `/photos/${index}`, "text"))),
   ).not.toContain("AccessDenied");

@@ -57,7 +57,7 @@ export function csiClientOn(node: string, monitors: readonly string[], namespace
         kind: "Pod",
         metadata: { name, namespace },
         spec,
-      } as Parameters<typeof applyObjects>[0]);
+      });
       await kubectl(
         ["wait", "-n", namespace, "--for=condition=Ready", "--timeout=60s", `pod/${name}`],
         { seconds: 70 },

@@ -77,25 +77,22 @@ export async function smallClusterValues(storage: object, drivers: object = {}) 
       },
     },
     cephClusterSpec: {
-      ...{ storage, placement: kernelNode.placement, mon: { count: 1 }, mgr: { count: 1 } },
-      ...{
-        dashboard: { enabled: false },
-        crashCollector: { disable: true },
-        logCollector: { enabled: false },
-      },
+      storage,
+      placement: kernelNode.placement,
+      mon: { count: 1 },
+      mgr: { count: 1 },
+      dashboard: { enabled: false },
+      crashCollector: { disable: true },
+      logCollector: { enabled: false },
       healthCheck: { livenessProbe: { osd: patient }, startupProbe: { osd: patient } },
       cephConfig: {
         global: {
-          ...{
-            mon_data_avail_warn: "1",
-            osd_memory_target: "1073741824",
-            osd_pool_default_size: "1",
-          },
-          ...{
-            osd_pool_default_pg_autoscale_mode: "off",
-            osd_pool_default_pg_num: "4",
-            mon_warn_on_pool_no_redundancy: "false",
-          },
+          mon_data_avail_warn: "1",
+          osd_memory_target: "1073741824",
+          osd_pool_default_size: "1",
+          osd_pool_default_pg_autoscale_mode: "off",
+          osd_pool_default_pg_num: "4",
+          mon_warn_on_pool_no_redundancy: "false",
         },
       },
       resources: {
@@ -109,7 +106,8 @@ export async function smallClusterValues(storage: object, drivers: object = {}) 
     },
     ...withSpec("cephBlockPools", oneCopy),
     ...withSpec("cephFileSystems", {
-      ...{ metadataPool: oneCopy, dataPools: [{ name: "data0", ...oneCopy }] },
+      metadataPool: oneCopy,
+      dataPools: [{ name: "data0", ...oneCopy }],
       metadataServer: { activeCount: 1, resources: little },
     }),
     ...withSpec("cephObjectStores", {

@@ -31,7 +31,10 @@ const nameOf = (kind: string) => kind.slice("Ceph".length).toLowerCase();
 /** Applies the objects for a pool, a file system and an object store. */
 export async function applyStorage(): Promise<void> {
   const objects = Object.entries(specs).map(([kind, spec]): KubeObject & { spec: object } => ({
-    ...{ apiVersion: "ceph.rook.io/v1", kind, metadata: { namespace, name: nameOf(kind) }, spec },
+    apiVersion: "ceph.rook.io/v1",
+    kind,
+    metadata: { namespace, name: nameOf(kind) },
+    spec,
   }));
   await applyObjects(...objects);
 }

@@ -27,7 +27,8 @@ export async function startGateways(direct = testCluster.kubeconfig): Promise<Ga
   await installPackage("nginx");
   await installPackage("haproxy");
   const folder = await mkdtemp(join(tmpdir(), "jackdaw-gateways-"));
-  const [kubeconfig, certificate] = [join(folder, "kubeconfig"), join(folder, "tls.crt")];
+  const kubeconfig = join(folder, "kubeconfig");
+  const certificate = join(folder, "tls.crt");
   const subject = ["-subj", "/CN=gateway", "-addext", "subjectAltName=IP:127.0.0.1"];
   await run("openssl", [
     "req",

@@ -128,7 +128,8 @@ async function prepareServers(folder: string): Promise<readonly string[][]> {
   await writeFile(join(folder, "tokens.csv"), `${token},admin,admin,system:masters\n`);
   await writeFile(join(folder, "accounts.key"), privateKey.export({ type: "sec1", format: "pem" }));
   // sockets in the folder; etcd wants a port in their names
-  const [clients, peers] = ["unix://clients:0", "unix://peers:0"];
+  const clients = "unix://clients:0";
+  const peers = "unix://peers:0";
   return [
     [
       "etcd",

@@ -125,26 +125,21 @@ export const kernelNode = {
       ],
     };
     const storageClass = {
-      ...{
-        apiVersion: "storage.k8s.io/v1",
-        kind: "StorageClass",
-        metadata: { name: storageClassName },
-      },
-      ...{ provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
+      apiVersion: "storage.k8s.io/v1",
+      kind: "StorageClass",
+      metadata: { name: storageClassName },
+      provisioner: "kubernetes.io/no-provisioner",
+      volumeBindingMode: "WaitForFirstConsumer",
     };
     const volumeOn = async (path: string) => ({
-      ...{
-        apiVersion: "v1",
-        kind: "PersistentVolume",
-        metadata: { name: path.slice(path.lastIndexOf("/") + 1) },
-      },
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: path.slice(path.lastIndexOf("/") + 1) },
       spec: {
-        ...{
-          storageClassName,
-          volumeMode: "Block",
-          accessModes: ["ReadWriteOnce"],
-          persistentVolumeReclaimPolicy: "Retain",
-        },
+        storageClassName,
+        volumeMode: "Block",
+        accessModes: ["ReadWriteOnce"],
+        persistentVolumeReclaimPolicy: "Retain",
         capacity: { storage: (await kernelNode.run(`blockdev --getsize64 ${path}`)).trim() },
         local: { path },
         nodeAffinity: { required: { nodeSelectorTerms: [onNode] } },

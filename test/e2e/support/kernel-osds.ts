@@ -46,7 +46,7 @@ export async function createKernelCluster(fields: object): Promise<void> {
   await applyObjects({
     ...rest,
     spec: { ...spec, ...few, healthCheck, placement: kernelNode.placement, ...fields },
-  } as typeof rest);
+  });
 }
 
 export const patchCluster = (spec: object) =>

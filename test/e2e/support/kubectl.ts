@@ -36,7 +36,9 @@ export async function listObjects<T extends KubeObject>(
 }
 
 /** Server-side apply. */
-export async function applyObjects(...objects: KubeObject[]): Promise<void> {
+export async function applyObjects(
+  ...objects: (KubeObject | Record<string, unknown>)[]
+): Promise<void> {
   await applyText(JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }));
 }
 

@@ -53,8 +53,11 @@ export async function offerLocalVolumes(
   folders: number,
 ): Promise<LocalVolumes> {
   const objects: KubeObject[] = Object.values(localClasses).map((name) => ({
-    ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name } },
-    ...{ provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" },
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name },
+    provisioner: "kubernetes.io/no-provisioner",
+    volumeBindingMode: "WaitForFirstConsumer",
   }));
   const prefix = `disk-${process.pid}-`;
   const taken: number[] = [];

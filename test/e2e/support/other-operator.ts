@@ -26,7 +26,8 @@ export function operatorIn(folder: string): OtherOperator | undefined {
   const files = existsSync(folder) ? readdirSync(folder).toSorted() : [];
   const ending = (end: string) =>
     files.filter((file) => file.endsWith(end)).map((file) => resolve(folder, file));
-  const [images, manifests] = [ending(".tar"), ending(".yaml")];
+  const images = ending(".tar");
+  const manifests = ending(".yaml");
   return images.length === 0 || manifests.length === 0
     ? undefined
     : { name: basename(resolve(folder)), images, manifests };

@@ -19,10 +19,8 @@ export async function startOutsideClient(
   const folder = await mkdtemp(join(testCluster.state, "log/client-"));
   const secret = async (name: string, key: string) =>
     atob((await getObject<Secret>(namespace, "secret", name)).data?.[key] ?? "");
-  const [mons, key] = [
-    await secret("rook-ceph-config", "mon_host"),
-    await secret("rook-ceph-mon", "ceph-secret"),
-  ];
+  const mons = await secret("rook-ceph-config", "mon_host");
+  const key = await secret("rook-ceph-mon", "ceph-secret");
   await writeFile(join(folder, "ceph.conf"), `[global]\nmon_host = ${mons}\nkey = ${key}\n`);
   await writeFile(join(folder, "load.py"), script);
   const start =

@@ -86,11 +86,9 @@ export const volumeWriter = {
   /** Claims volumes of these StorageClasses, `block` first. */
   async claim(classes: { readonly block?: string; readonly shared?: string }): Promise<void> {
     const claims = Object.entries(classes).map(([volume, storageClassName]) => ({
-      ...{
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        metadata: { name: volume, namespace: "default" },
-      },
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name: volume, namespace: "default" },
       spec: {
         storageClassName,
         accessModes: ["ReadWriteOnce"],

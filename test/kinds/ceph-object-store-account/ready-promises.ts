@@ -9,7 +9,8 @@ import { stored } from "../../support/stored.ts";
 
 /** What Ready of a CephObjectStoreAccount guarantees. */
 export const promises = promisesOf(CephObjectStoreAccount, (account, { sim, namespace }) => {
-  const [store, id] = [{ namespace, name: account.spec.store }, accountIdOf(stored(account))];
+  const store = { namespace, name: account.spec.store };
+  const id = accountIdOf(stored(account));
   if (!dataOf(sim, store).accounts.has(id)) return [["there is no such account", "ceph"]];
   const hasRoot =
     holderOf(sim, { namespace, name: rootSecretOf(account) }, store)?.account_id === id;

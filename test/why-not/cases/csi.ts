@@ -22,7 +22,9 @@ export const csiCases: readonly WhyNotCase[] = [
     plant: (world) => {
       installCsiOperator(world);
       world.user.create(CephFilesystem, {
-        ...{ apiVersion, kind: "CephFilesystem", metadata: { namespace, name: "myfs" } },
+        apiVersion,
+        kind: "CephFilesystem",
+        metadata: { namespace, name: "myfs" },
         spec: {
           metadataPool: copies,
           dataPools: [{ name: "replicated", ...copies }],
@@ -30,11 +32,9 @@ export const csiCases: readonly WhyNotCase[] = [
         },
       });
       world.user.create(CephFilesystemSubVolumeGroup, {
-        ...{
-          apiVersion,
-          kind: "CephFilesystemSubVolumeGroup",
-          metadata: { namespace, name: "team" },
-        },
+        apiVersion,
+        kind: "CephFilesystemSubVolumeGroup",
+        metadata: { namespace, name: "team" },
         spec: { filesystemName: "myfs", clusterID: namespace },
       });
     },

@@ -98,7 +98,8 @@ function poolCause(
   const ofImages = osdMap.pools.filter(({ application_metadata }) => "rbd" in application_metadata);
   const namesOf = (type: number) =>
     ofImages.flatMap((each) => (each.type === type ? each.pool_name : []));
-  const [replicated, erasureCoded] = [namesOf(1), namesOf(3)];
+  const replicated = namesOf(1);
+  const erasureCoded = namesOf(3);
   const first = `if the name is right, create a CephBlockPool with it in namespace ${namespace}`;
   const missing = { code: "PoolMissing", what: "which Ceph does not have", first };
   if (find(pool) === undefined && (pool !== undefined || topologyConstrainedPools === undefined))
@@ -193,7 +194,8 @@ export function ownClassCause(
     ? "name a class of other storage in mon.volumeClaimTemplate, or remove that template to use dataDirHostPath"
     : "name a class of other storage in the volumeClaimTemplates of storageClassDeviceSets";
   return {
-    ...{ code: "ClassOfOwnCluster", link: "Class" },
+    code: "ClassOfOwnCluster",
+    link: "Class",
     because: `StorageClass ${storageClass?.metadata.name} is this cluster's own, and Ceph cannot keep its daemons on its own volumes`,
     help: [
       advise(

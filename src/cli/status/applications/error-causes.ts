@@ -79,11 +79,9 @@ const ofClaims: readonly Row[] = [
     pattern:
       /readOnly accessMode is supported only with content source|multi node access modes are only supported/,
     cause: () => ({
-      ...{
-        code: "AccessModeUnsupported",
-        link: "Claim",
-        because: "the driver refuses its access modes",
-      },
+      code: "AccessModeUnsupported",
+      link: "Claim",
+      because: "the driver refuses its access modes",
       help: [
         advise(
           "create the claim again with ReadWriteOnce; ReadOnlyMany needs a dataSource, and ReadWriteMany needs CephFS or volumeMode Block",
@@ -116,11 +114,9 @@ const ofClaims: readonly Row[] = [
       /pool not found|invalid pool layout|volume not found|missing required field fsName|missing or empty pool name/,
     stage: "create",
     cause: (_seen, wait) => ({
-      ...{
-        code: "PoolMissing",
-        link: "Pool",
-        because: "the driver does not find the pool or file system of its StorageClass",
-      },
+      code: "PoolMissing",
+      link: "Pool",
+      because: "the driver does not find the pool or file system of its StorageClass",
       help: [
         advise("compare the class with the names in Ceph, and create it again", showSource(wait)),
       ],
@@ -130,11 +126,9 @@ const ofClaims: readonly Row[] = [
     pattern:
       /invalid feature \S|feature \S+ requires \S+ (to be set|for mounter)|empty imageFeatures parameter/,
     cause: (_seen, wait) => ({
-      ...{
-        code: "FeaturesRefused",
-        link: "Class",
-        because: `the driver refuses the imageFeatures "${parametersOf(wait)["imageFeatures"] ?? ""}"`,
-      },
+      code: "FeaturesRefused",
+      link: "Class",
+      because: `the driver refuses the imageFeatures "${parametersOf(wait)["imageFeatures"] ?? ""}"`,
       help: [
         advise(
           "create the class again; layering alone always works, fast-diff needs object-map, and that needs exclusive-lock",
@@ -148,11 +142,9 @@ const ofClaims: readonly Row[] = [
       /no available topology found|error generating accessibility requirements|none of the topology constrained pools/,
     stage: "create",
     cause: (_seen, wait) => ({
-      ...{
-        code: "TopologyUnmatched",
-        link: "Class",
-        because: "the topology of its StorageClass fits no node of the driver",
-      },
+      code: "TopologyUnmatched",
+      link: "Class",
+      because: "the topology of its StorageClass fits no node of the driver",
       help: [
         advise(
           "the nodes need the labels that the class names, and the driver needs them in its domainLabels",
@@ -166,11 +158,9 @@ const ofClaims: readonly Row[] = [
       /invalid VolumeID|string underflow|missing required field (rootPath|imageFeatures|clusterID)/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "VolumeIncomplete",
-        link: "Volume",
-        because: "its PersistentVolume does not say all that the driver needs",
-      },
+      code: "VolumeIncomplete",
+      link: "Volume",
+      because: "its PersistentVolume does not say all that the driver needs",
       help: [
         advise(
           'one that a user has written needs staticVolume "true", clusterID, and rootPath or imageFeatures',
@@ -182,11 +172,9 @@ const ofClaims: readonly Row[] = [
   {
     pattern: /block volume not supported/,
     cause: () => ({
-      ...{
-        code: "AccessModeUnsupported",
-        link: "Claim",
-        because: "CephFS has no volumes of the volumeMode Block",
-      },
+      code: "AccessModeUnsupported",
+      link: "Claim",
+      because: "CephFS has no volumes of the volumeMode Block",
       help: [
         advise("create the claim again with a class for RBD, or with the volumeMode Filesystem"),
       ],
@@ -196,7 +184,8 @@ const ofClaims: readonly Row[] = [
     pattern: /has snapshots/,
     stage: "delete",
     cause: () => ({
-      ...{ code: "VolumeHasSnapshots", because: "it still has snapshots" },
+      code: "VolumeHasSnapshots",
+      because: "it still has snapshots",
       help: [
         advise(
           "it goes with the last of them; delete those that nobody needs",
@@ -209,7 +198,9 @@ const ofClaims: readonly Row[] = [
     pattern: /is still attached to node/,
     stage: "delete",
     cause: () => ({
-      ...{ code: "VolumeNotDetached", link: "Attach", because: "it is still attached to a node" },
+      code: "VolumeNotDetached",
+      link: "Attach",
+      because: "it is still attached to a node",
       help: [
         advise(
           "find the node, and bring it back or let it unmount the volume",
@@ -233,11 +224,9 @@ const ofNodes: readonly Row[] = [
       /not found in the list of registered CSI drivers|does not contain driver|csi\.sock: connect: /,
     stage: "mount",
     cause: (seen, wait) => ({
-      ...{
-        code: "DriverNotOnNode",
-        link: "Plugin",
-        because: `the kubelet of node ${nodeNameOf(wait)} does not reach the CSI driver ${wait.driver}`,
-      },
+      code: "DriverNotOnNode",
+      link: "Plugin",
+      because: `the kubelet of node ${nodeNameOf(wait)} does not reach the CSI driver ${wait.driver}`,
       help: [
         readLog(seen, wait.driver, nodeNameOf(wait)),
         mayRestart(seen, wait, "if it shows no error"),
@@ -249,10 +238,8 @@ const ofNodes: readonly Row[] = [
       /failed to load rbd kernel module|modprobe of kernel module|running modprobe args|ceph filesystem not supported by the system|unknown filesystem type 'ceph'/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "KernelModuleMissing",
-        because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module`,
-      },
+      code: "KernelModuleMissing",
+      because: `the kernel of node ${nodeNameOf(wait)} cannot load Ceph's module`,
       help: [
         advise(
           "load the modules rbd and ceph on the node itself, also at each boot; some distributions have them in an extra package",
@@ -266,10 +253,8 @@ const ofNodes: readonly Row[] = [
     stage: "mount",
     cause: (seen, wait) =>
       oldKernelCause(seen, wait) ?? {
-        ...{
-          code: "KernelTooOld",
-          because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`,
-        },
+        code: "KernelTooOld",
+        because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`,
         help: [
           advise(
             "update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering",
@@ -288,10 +273,8 @@ const ofNodes: readonly Row[] = [
       /'fsck' found errors|wrong fs type, bad option, bad superblock|Structure needs cleaning/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "FilesystemCorrupt",
-        because: "the file system in the image is damaged, or a mount option is wrong",
-      },
+      code: "FilesystemCorrupt",
+      because: "the file system in the image is damaged, or a mount option is wrong",
       help: [
         advise(
           "check mountOptions. Before any repair with fsck or xfs_repair, which can lose files, stop the Pod and take a snapshot",
@@ -304,11 +287,9 @@ const ofNodes: readonly Row[] = [
     pattern: /staging path \S+ does not exist on node/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "KubeletFolderDiffers",
-        link: "Plugin",
-        because: `the kubelet of node ${nodeNameOf(wait)} uses another folder than the driver`,
-      },
+      code: "KubeletFolderDiffers",
+      link: "Plugin",
+      because: `the kubelet of node ${nodeNameOf(wait)} uses another folder than the driver`,
       help: [
         advise(
           "set nodePlugin.kubeletDirPath of the Driver, or ROOK_CSI_KUBELET_DIR_PATH before Rook 1.20, to the kubelet's real folder, which is no link",
@@ -321,10 +302,8 @@ const ofNodes: readonly Row[] = [
     vague: /map failed: \(30\)/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "NodeLacksDevices",
-        because: `the driver on node ${nodeNameOf(wait)} cannot use the kernel's /dev or /sys`,
-      },
+      code: "NodeLacksDevices",
+      because: `the driver on node ${nodeNameOf(wait)} cannot use the kernel's /dev or /sys`,
       help: [
         advise(
           "a node that is a container, as with kind, k3d or LXC, needs the host's /dev, and a writable /sys",
@@ -336,10 +315,8 @@ const ofNodes: readonly Row[] = [
     pattern: /already mounted or mount point busy|apparently in use by the system/,
     stage: "mount",
     cause: (_seen, wait) => ({
-      ...{
-        code: "DeviceBusy",
-        because: `something on node ${nodeNameOf(wait)} holds the device of its image`,
-      },
+      code: "DeviceBusy",
+      because: `something on node ${nodeNameOf(wait)} holds the device of its image`,
       help: [
         advise(
           "look there with lsblk for an old mount, and keep multipath and LVM away from /dev/rbd*",
@@ -350,11 +327,9 @@ const ofNodes: readonly Row[] = [
   {
     pattern: /^Setting volume ownership/,
     cause: () => ({
-      ...{
-        code: "ChangingOwnership",
-        because: "the kubelet gives each of its files to the Pod's fsGroup",
-        isPassing: true,
-      },
+      code: "ChangingOwnership",
+      because: "the kubelet gives each of its files to the Pod's fsGroup",
+      isPassing: true,
       help: [
         advise(
           "to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch",
@@ -366,10 +341,8 @@ const ofNodes: readonly Row[] = [
     pattern: /container volume configuration|relabel failed|lsetxattr/,
     stage: "mount",
     cause: () => ({
-      ...{
-        code: "RelabelingFails",
-        because: "the container runtime does not finish giving each of its files an SELinux label",
-      },
+      code: "RelabelingFails",
+      because: "the container runtime does not finish giving each of its files an SELinux label",
       help: [
         advise(
           "with many files it runs out of time: mount with the option context=, or give the Pod seLinuxOptions.type spc_t",
@@ -380,11 +353,9 @@ const ofNodes: readonly Row[] = [
   {
     pattern: /it is not primary/,
     cause: () => ({
-      ...{
-        code: "ImageNotPrimary",
-        link: "Volume",
-        because: "its image is the mirror of one in another cluster",
-      },
+      code: "ImageNotPrimary",
+      link: "Volume",
+      because: "its image is the mirror of one in another cluster",
       help: [advise("use it in the other cluster, or fail over as docs/mirroring.md describes")],
     }),
   },
@@ -393,11 +364,9 @@ const ofNodes: readonly Row[] = [
     vague: /mount error 2 =/,
     stage: "mount",
     cause: () => ({
-      ...{
-        code: "VolumeGone",
-        link: "Volume",
-        because: "Ceph does not have its image or subvolume, or the driver's record of it",
-      },
+      code: "VolumeGone",
+      link: "Volume",
+      because: "Ceph does not have its image or subvolume, or the driver's record of it",
       help: [advise("compare the volumes with what Ceph has", command`jackdaw volumes -o wide`)],
     }),
   },
@@ -407,11 +376,9 @@ const ofAccess: readonly Row[] = [
   {
     pattern: /configuration for cluster ID|failed to fetch monitor list/,
     cause: ({ operatorNamespace }) => ({
-      ...{
-        code: "ClusterIDUnknown",
-        link: "Driver",
-        because: "the driver had no addresses of mons for its clusterID",
-      },
+      code: "ClusterIDUnknown",
+      link: "Driver",
+      because: "the driver had no addresses of mons for its clusterID",
       help: [
         advise(
           "ceph-csi-operator must run, and have a ClientProfile of that name; the driver tries again only every 5 minutes",
@@ -438,11 +405,9 @@ const ofAccess: readonly Row[] = [
   {
     vague: /ret=-108,|\(108\) Cannot send/,
     cause: (seen, wait) => ({
-      ...{
-        code: "DriverBlocklisted",
-        link: "Client",
-        because: "Ceph has blocklisted the client that the driver uses",
-      },
+      code: "DriverBlocklisted",
+      link: "Client",
+      because: "Ceph has blocklisted the client that the driver uses",
       help: [
         mayRestart(seen, wait, "to get a new client"),
         advise("if the kernel's client is blocklisted, drain and reboot the node"),
@@ -452,11 +417,9 @@ const ofAccess: readonly Row[] = [
   {
     vague: /ret=-(28|122),|Disk quota exceeded/,
     cause: () => ({
-      ...{
-        code: "QuotaReached",
-        link: "Pool",
-        because: "its pool or subvolume group is full, or has reached its quota",
-      },
+      code: "QuotaReached",
+      link: "Pool",
+      because: "its pool or subvolume group is full, or has reached its quota",
       help: [advise("raise the quota, or delete data", command`ceph df detail`)],
       follows: ["osdsFull", "quotaReached"],
     }),
@@ -465,10 +428,8 @@ const ofAccess: readonly Row[] = [
     // the driver has these words in every error of an encrypted volume, also in those of Ceph
     vague: /encryption kms|passphrase|cryptsetup/i,
     cause: (seen, wait) => ({
-      ...{
-        code: "EncryptionFailed",
-        because: "the driver cannot get or use the volume's passphrase",
-      },
+      code: "EncryptionFailed",
+      because: "the driver cannot get or use the volume's passphrase",
       help: [
         advise("check encryptionKMSID of the class, and the key service that it names"),
         readLog(seen, wait.driver, nodeNameOf(wait)),

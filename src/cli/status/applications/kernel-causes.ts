@@ -19,8 +19,10 @@ interface Need {
 }
 
 const ofFeatures: Readonly<Record<string, Need["from"]>> = {
-  ...{ "exclusive-lock": [4, 9], "deep-flatten": [5, 1] },
-  ...{ "object-map": [5, 3], "fast-diff": [5, 3] },
+  "exclusive-lock": [4, 9],
+  "deep-flatten": [5, 1],
+  "object-map": [5, 3],
+  "fast-diff": [5, 3],
 };
 
 const kernelOf = ({ nodes }: Observed, wait: Wait) =>
@@ -96,7 +98,8 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
   const options = (
     isImage ? [mapOptions ?? []] : [wait.volume?.spec?.mountOptions ?? [], kernelMountOptions ?? []]
   ).flat();
-  const [code, kernel] = ["KernelRefusesOptions", `the kernel of node ${nodeNameOf(wait)}`];
+  const code = "KernelRefusesOptions";
+  const kernel = `the kernel of node ${nodeNameOf(wait)}`;
   const edit = command`kubectl edit pv ${wait.volume?.metadata.name}`;
   if (!isImage && wait.volume?.spec?.mountOptions?.includes("discard")) {
     const help = [

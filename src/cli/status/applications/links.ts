@@ -33,8 +33,13 @@ export interface SubjectStatus {
 const ok = (name: LinkName, text: string): Link => ({ name, state: "ok", text });
 const open = (name: LinkName, text: string): Link => ({ name, state: "open", text });
 const linkOfStage: Readonly<Record<Stage, LinkName>> = {
-  ...{ create: "Volume", mount: "Mount", use: "Client", unmount: "Mount" },
-  ...{ resize: "Volume", release: "Claim", delete: "Volume" },
+  create: "Volume",
+  mount: "Mount",
+  use: "Client",
+  unmount: "Mount",
+  resize: "Volume",
+  release: "Claim",
+  delete: "Volume",
 };
 
 /**

@@ -44,7 +44,8 @@ export function loginCause(seen: Observed, wait: Wait): Cause | undefined {
       `${secret} lacks userID or userKey`,
       "add both: the name of a user of Ceph without client., and its key",
     );
-  const [id, user] = [JSON.stringify(login.id), `client.${login.id}`];
+  const id = JSON.stringify(login.id);
+  const user = `client.${login.id}`;
   if (login.id.startsWith("client.") && login.state !== "valid")
     return refused(
       `${secret} has the user ${id}, and the driver adds "client." by itself`,

@@ -71,7 +71,8 @@ export async function loginIn(
     (each) => secretText(secret, `${each}ID`) && secretText(secret, `${each}Key`),
   );
   if (role === undefined) return { state: secret === undefined ? "missing" : "incomplete" };
-  const [id = "", key = ""] = [secretText(secret, `${role}ID`), secretText(secret, `${role}Key`)];
+  const id = secretText(secret, `${role}ID`) ?? "";
+  const key = secretText(secret, `${role}Key`) ?? "";
   // Ceph is not asked about a key, which would go into its audit log
   if (withoutSecrets(id) !== id) return { state: "swapped" };
   const known = { id: id.slice(0, 100), hasAdminFields: role === "admin" };

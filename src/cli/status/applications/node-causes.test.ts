@@ -147,7 +147,8 @@ describe("a Pod that cannot mount", () => {
     const scene = await applicationScene();
     const { kube, addPod, unregister, look } = scene;
     await addDriver(scene);
-    const [name, tolerations] = [`${rbd}-nodeplugin`, [{ key: "storage", operator: "Exists" }]];
+    const name = `${rbd}-nodeplugin`;
+    const tolerations = [{ key: "storage", operator: "Exists" }];
     await kube.create(DaemonSet, {
       apiVersion: "apps/v1",
       kind: "DaemonSet",

@@ -375,7 +375,8 @@ export function inUseCause(seen: Observed, wait: Wait): Cause {
  */
 export function oldLockCause(seen: Observed, wait: Wait): Cause {
   return {
-    ...{ code: "KeyRefused", link: "Client" },
+    code: "KeyRefused",
+    link: "Client",
     because: `Ceph refuses the user in ${secretIn(wait)} a step of the mapping, probably to break an old lock on the image`,
     help: [
       advise(

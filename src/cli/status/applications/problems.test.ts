@@ -258,7 +258,8 @@ describe("a claim that stays Pending", () => {
 
 describe("a volume", () => {
   test("that is not deleted is a warning with its cause, unless it is retained", async () => {
-    const [deleted, retained] = [await applicationScene(), await applicationScene()];
+    const deleted = await applicationScene();
+    const retained = await applicationScene();
     await deleted.tell(
       await deleted.addReleased("Delete"),
       "VolumeFailedDelete",

@@ -20,7 +20,8 @@ export function snapshotProblems({ snapshots, csi, operatorNamespace }: Observed
     [driverOf(csi, each), isTaken(each), errorOf(each)?.replaceAll(/\S*[\d/]\S*/g, "")].join(" ");
   return [...Map.groupBy(snapshots, keyOf).values()].flatMap(([first, ...others]): Problem[] => {
     if (first === undefined) return [];
-    const [driver, error] = [driverOf(csi, first), errorOf(first)];
+    const driver = driverOf(csi, first);
+    const error = errorOf(first);
     const app =
       podsOf(csi, driver, "provisioner").length === 0
         ? undefined

@@ -19,8 +19,10 @@ export interface VolumeSnapshot extends KubeObject {
 }
 
 export const VolumeSnapshot = defineKind<VolumeSnapshot>({
-  ...{ apiVersion: "snapshot.storage.k8s.io/v1", kind: "VolumeSnapshot" },
-  ...{ plural: "volumesnapshots", namespaced: true },
+  apiVersion: "snapshot.storage.k8s.io/v1",
+  kind: "VolumeSnapshot",
+  plural: "volumesnapshots",
+  namespaced: true,
 });
 
 /** `namespace/name` of its source. */

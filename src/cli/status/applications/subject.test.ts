@@ -105,7 +105,8 @@ Remedy    end that client: unmount and unmap the image there, or reboot that
   });
 
   test("shows a new claim as on its way, and the mistake of its class at once", async () => {
-    const [right, wrong] = [await applicationScene(), await applicationScene()];
+    const right = await applicationScene();
+    const wrong = await applicationScene();
     await right.addClaim("block");
     await wrong.addClass("typo", { pool: "replicapool" });
     await wrong.addClaim("typo");

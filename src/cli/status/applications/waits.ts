@@ -221,13 +221,11 @@ export function volumeWaits({ volumes }: CsiObjects): Wait[] {
   return volumes
     .filter((volume) => awaitsDriver(volume) || volume.metadata.deletionTimestamp !== undefined)
     .map((volume) => ({
-      ...{
-        stage: "delete",
-        object: volume,
-        volume,
-        claimPath: claimPathOf(volume),
-        driver: volume.spec?.csi?.driver ?? "",
-      },
+      stage: "delete",
+      object: volume,
+      volume,
+      claimPath: claimPathOf(volume),
+      driver: volume.spec?.csi?.driver ?? "",
       since: timeOf(
         awaitsDriver(volume)
           ? volume.status?.lastPhaseTransitionTime

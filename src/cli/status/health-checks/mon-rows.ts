@@ -327,14 +327,13 @@ export const monRows: readonly Row[] = [
   },
   {
     codes: [
-      ...[
-        "ALERTS_SMTP_ERROR",
-        "MGR_INFLUX_NO_SERVER",
-        "MGR_INFLUX_DB_LIST_FAILED",
-        "MGR_INFLUX_SEND_FAILED",
-        "MGR_INFLUX_QUEUE_FULL",
-      ],
-      ...["MGR_ZABBIX_NO_SERVER", "MGR_ZABBIX_SEND_FAILED"],
+      "ALERTS_SMTP_ERROR",
+      "MGR_INFLUX_NO_SERVER",
+      "MGR_INFLUX_DB_LIST_FAILED",
+      "MGR_INFLUX_SEND_FAILED",
+      "MGR_INFLUX_QUEUE_FULL",
+      "MGR_ZABBIX_NO_SERVER",
+      "MGR_ZABBIX_SEND_FAILED",
     ],
     severity: "warning",
     meaning: "a module of the mgr cannot deliver its mail or metrics; data is safe",

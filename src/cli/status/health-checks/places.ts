@@ -74,7 +74,8 @@ export function formatLines(facts: CheckFacts, lines: readonly string[]): string
 export function formatPlaces(around: Surroundings, daemons: readonly Mentioned[]): string[] {
   const known = daemons.filter((daemon) => deploymentOf(around, daemon) !== undefined);
   const lines = known.slice(0, mostShown).map((daemon) => {
-    const [node, pod] = [nodeOf(around, daemon), podOf(around, daemon)?.metadata.name];
+    const node = nodeOf(around, daemon);
+    const pod = podOf(around, daemon)?.metadata.name;
     const parts = [
       node && `node ${node}`,
       pod && `Pod ${pod}`,

@@ -48,16 +48,14 @@ const helpIfExternal: Readonly<Advice> = advise(
 const ownFlags: readonly string[] = ["noup", "nodown", "noin", "noout"];
 const clusterFlags: readonly string[] = [
   ...ownFlags,
-  ...[
-    "nobackfill",
-    "norebalance",
-    "norecover",
-    "noscrub",
-    "nodeep-scrub",
-    "nosnaptrim",
-    "notieragent",
-    "noautoscale",
-  ],
+  "nobackfill",
+  "norebalance",
+  "norecover",
+  "noscrub",
+  "nodeep-scrub",
+  "nosnaptrim",
+  "notieragent",
+  "noautoscale",
 ];
 
 const alwaysOn =
@@ -230,7 +228,8 @@ function flaggedIn({ osdMap }: Surroundings): Named["flagged"] {
 
 function damagedIn(around: Surroundings, check: Check): Named["damaged"] {
   const verdictOf = (pg: string) => {
-    const [objects = [], pool] = [around.scrubs?.get(pg), poolOf(around, pg)];
+    const objects = around.scrubs?.get(pg) ?? [];
+    const pool = poolOf(around, pg);
     const hasFailed = check.lines.some(
       (line) => pgIn(line) === pg && statesIn(line).includes("failed_repair"),
     );

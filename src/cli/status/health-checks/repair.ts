@@ -6,13 +6,15 @@ import type { PoolDetail } from "../../../ceph/commands/pool.ts";
  * contradicts its own checksum or size.
  */
 const ownErrors: ReadonlySet<string> = new Set([
-  ...["read_error", "stat_error", "missing", "ec_hash_error", "ec_size_error"],
-  ...[
-    "data_digest_mismatch_info",
-    "omap_digest_mismatch_info",
-    "size_mismatch_info",
-    "obj_size_info_mismatch",
-  ],
+  "read_error",
+  "stat_error",
+  "missing",
+  "ec_hash_error",
+  "ec_size_error",
+  "data_digest_mismatch_info",
+  "omap_digest_mismatch_info",
+  "size_mismatch_info",
+  "obj_size_info_mismatch",
 ]);
 
 /** Differences that such a copy explains. */

@@ -135,7 +135,14 @@ describe("exporters", () => {
 
     const pod = (await world.kube.get(Deployment, ofNode))?.spec?.template.spec;
     expect(pod?.containers[0]?.args?.slice(0, 8)).toEqual([
-      ...["--sock-dir", "/run/ceph", "--port", "9999", "--prio-limit", "0", "--stats-period", "5"],
+      "--sock-dir",
+      "/run/ceph",
+      "--port",
+      "9999",
+      "--prio-limit",
+      "0",
+      "--stats-period",
+      "5",
     ]);
     expect(pod?.hostNetwork).toBe(true);
     expect((await world.kube.get(Service, exporters))?.spec?.ports?.[0]?.port).toBe(9999);

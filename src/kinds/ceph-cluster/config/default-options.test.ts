@@ -24,19 +24,15 @@ test.each([
   expect(outgrown.map(({ value }) => value)).toEqual(removed);
 });
 
-const [interval, timeout, grace] = [
-  "mon_client_ping_interval",
-  "mon_client_ping_timeout",
-  "mds_beacon_mon_down_grace",
-];
+const interval = "mon_client_ping_interval";
+const timeout = "mon_client_ping_timeout";
+const grace = "mds_beacon_mon_down_grace";
 const setting = (section: string, name: string, value: string) => ({
   ...option(value, section),
   name,
 });
-const [ownInterval, ownTimeout] = [
-  setting("mds", interval, "3.000000"),
-  setting("mds", timeout, "12.000000"),
-];
+const ownInterval = setting("mds", interval, "3.000000");
+const ownTimeout = setting("mds", timeout, "12.000000");
 const own = [ownInterval, ownTimeout, setting("mon", grace, "15")];
 
 test.each([

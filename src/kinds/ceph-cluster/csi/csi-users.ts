@@ -38,8 +38,10 @@ export const csiUsers: readonly CsiUser[] = [
     secret: "rook-csi-cephfs-provisioner",
     mounts: false,
     caps: {
-      ...{ mon: "allow r, allow command 'osd blocklist'", mgr: "allow rw" },
-      ...{ osd: "allow rw tag cephfs metadata=*", mds: "allow *" },
+      mon: "allow r, allow command 'osd blocklist'",
+      mgr: "allow rw",
+      osd: "allow rw tag cephfs metadata=*",
+      mds: "allow *",
     },
   },
   {
@@ -47,8 +49,10 @@ export const csiUsers: readonly CsiUser[] = [
     secret: "rook-csi-cephfs-node",
     mounts: true,
     caps: {
-      ...{ mon: "allow r", mgr: "allow rw" },
-      ...{ osd: "allow rwx tag cephfs metadata=*, allow rw tag cephfs data=*", mds: "allow rw" },
+      mon: "allow r",
+      mgr: "allow rw",
+      osd: "allow rwx tag cephfs metadata=*, allow rw tag cephfs data=*",
+      mds: "allow rw",
     },
   },
 ];

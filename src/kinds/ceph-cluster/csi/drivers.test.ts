@@ -41,7 +41,8 @@ test("a cluster remarks that ceph-csi-operator has no Driver, until there is one
 });
 
 describe("a StorageClass without a driver", () => {
-  const [rbd, cephfs] = ["rook-ceph.rbd.csi.ceph.com", "rook-ceph.cephfs.csi.ceph.com"];
+  const rbd = "rook-ceph.rbd.csi.ceph.com";
+  const cephfs = "rook-ceph.cephfs.csi.ceph.com";
   const createClass = (
     { kube }: TestWorld,
     name: string,
@@ -49,8 +50,11 @@ describe("a StorageClass without a driver", () => {
     clusterID = namespace,
   ) =>
     kube.create(StorageClass, {
-      ...{ apiVersion: StorageClass.apiVersion, kind: StorageClass.kind, metadata: { name } },
-      ...{ provisioner, parameters: { clusterID } },
+      apiVersion: StorageClass.apiVersion,
+      kind: StorageClass.kind,
+      metadata: { name },
+      provisioner,
+      parameters: { clusterID },
     });
 
   test("is a remark of its cluster, which stays Ready, until a node has that driver", async () => {
@@ -204,11 +208,9 @@ describe("the kernel mount options of a ClientProfile, which replace those of th
     };
     const driver = await world.kube.create(Driver, cephfsDriver(namespace));
     await world.kube.create(OperatorConfig, {
-      ...{
-        apiVersion: OperatorConfig.apiVersion,
-        kind: OperatorConfig.kind,
-        metadata: { namespace, name: "ceph-csi-operator-config" },
-      },
+      apiVersion: OperatorConfig.apiVersion,
+      kind: OperatorConfig.kind,
+      metadata: { namespace, name: "ceph-csi-operator-config" },
       spec: { driverSpecDefaults: { kernelMountOptions: clean } },
     });
     await world.kube.mergePatch(CephCluster, key, { spec: msgr2 });

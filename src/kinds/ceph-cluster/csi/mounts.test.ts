@@ -71,7 +71,10 @@ const node = (
   volumesInUse: string[],
   podCIDRs: string[] = [],
 ): Node => ({
-  ...{ apiVersion: "v1", kind: "Node", metadata: { name }, spec: { podCIDRs } },
+  apiVersion: "v1",
+  kind: "Node",
+  metadata: { name },
+  spec: { podCIDRs },
   status: { conditions: [{ type: "Ready", status: ready }], volumesInUse },
 });
 const ofCeph = ["kubernetes.io/csi/rook-ceph.rbd.csi.ceph.com^0001"];

@@ -150,7 +150,9 @@ describe("what a cluster has for CSI drivers", () => {
       recover_session: "clean",
     });
     expect((await connection())?.readAffinity?.crushLocationLabels).toEqual([
-      ...["kubernetes.io/hostname", "topology.kubernetes.io/region", "topology.kubernetes.io/zone"],
+      "kubernetes.io/hostname",
+      "topology.kubernetes.io/region",
+      "topology.kubernetes.io/zone",
       ...["datacenter", "room", "pod", "pdu", "row", "rack", "chassis"].map(
         (type) => `topology.rook.io/${type}`,
       ),
@@ -222,7 +224,8 @@ describe("what a cluster has for CSI drivers", () => {
   test("keeps users, keys and Secrets that Rook created, and takes over its objects", async () => {
     const rook = world.kube.writesAs("rook");
     const made = await world.ceph.admin().command<[{ key: string }]>({
-      ...{ prefix: "auth get-or-create", entity: "client.csi-rbd-node.2" },
+      prefix: "auth get-or-create",
+      entity: "client.csi-rbd-node.2",
       caps: ["mon", "profile rbd", "mgr", "allow rw", "osd", "profile rbd"],
     });
     const data = { userID: btoa("csi-rbd-node.2"), userKey: btoa(made[0].key) };
@@ -236,7 +239,9 @@ describe("what a cluster has for CSI drivers", () => {
     });
     await install();
     await rook.create(CephConnection, {
-      ...{ apiVersion: "csi.ceph.io/v1", kind: "CephConnection", metadata: key },
+      apiVersion: "csi.ceph.io/v1",
+      kind: "CephConnection",
+      metadata: key,
       spec: { monitors: ["192.0.2.99:6789"], rbdMirrorDaemonCount: 2 },
     });
     await world.settle();
@@ -277,7 +282,9 @@ describe("what a cluster has for CSI drivers", () => {
     await install();
     const create = (monitors: readonly string[]) =>
       world.kube.create(CephConnection, {
-        ...{ apiVersion: "csi.ceph.io/v1", kind: "CephConnection", metadata: key },
+        apiVersion: "csi.ceph.io/v1",
+        kind: "CephConnection",
+        metadata: key,
         spec: { monitors, readAffinity: { crushLocationLabels: ["mine"] } },
       });
     await create(["192.0.2.99:6789"]);
@@ -323,7 +330,9 @@ describe("what a cluster has for CSI drivers", () => {
     await world.settle();
     const own = { namespace, name: "mine" };
     await world.kube.create(ClientProfile, {
-      ...{ apiVersion: "csi.ceph.io/v1", kind: "ClientProfile", metadata: own },
+      apiVersion: "csi.ceph.io/v1",
+      kind: "ClientProfile",
+      metadata: own,
       spec: { cephConnectionRef: { name: "another" } },
     });
     await world.kube.mergePatch(ClientProfile, key, {

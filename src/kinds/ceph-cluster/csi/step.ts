@@ -119,10 +119,8 @@ export async function ensureExternalCsi(
     ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
   if (!(await ensureConnection(world, act, { mons, versions })))
     return { outcome: done, remarks: await classRemarks(world, act, undefined) };
-  const [rbd, cephFs] = [
-    await chosenSecret(act.kube, namespace, "rbdProvisioner"),
-    await chosenSecret(act.kube, namespace, "cephfsProvisioner"),
-  ];
+  const rbd = await chosenSecret(act.kube, namespace, "rbdProvisioner");
+  const cephFs = await chosenSecret(act.kube, namespace, "cephfsProvisioner");
   const secrets = await act.kube.list(Secret, { namespace });
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
   const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];

@@ -66,7 +66,8 @@ const application = (volumes: readonly object[], phase = "Running") =>
   }) as unknown as Stored<Pod>;
 const claim = (claimName: string) => ({ name: claimName, persistentVolumeClaim: { claimName } });
 
-const [db, files] = [volume("db", ofDriver("rbd")), volume("files", ofDriver("cephfs"))];
+const db = volume("db", ofDriver("rbd"));
+const files = volume("files", ofDriver("cephfs"));
 const mons = [daemon("mon.b", 2), daemon("mon.c", 3)];
 const others = [node(2), node(3)];
 
@@ -358,10 +359,8 @@ describe("its addresses", () => {
         ],
       },
     });
-  const [unknown, strange] = [
-    { type: "unknownAddresses" },
-    { type: "strangeClient", address: "203.0.113.9" },
-  ];
+  const unknown = { type: "unknownAddresses" };
+  const strange = { type: "strangeClient", address: "203.0.113.9" };
   cases({
     "the CNI ignores podCIDRs": [ownRanges, unknown],
     "the mons show all its clients": [

@@ -14,10 +14,8 @@ export async function leftOverFences(
   nodes: readonly Stored<Node>[],
 ): Promise<string[]> {
   const records = await Promise.all(namespaces.map((namespace) => readRecord(kube, namespace)));
-  const [fences, unreadable] = [
-    records.flatMap((each) => each.fences),
-    records.flatMap((each) => each.unreadable),
-  ];
+  const fences = records.flatMap((each) => each.fences);
+  const unreadable = records.flatMap((each) => each.unreadable);
   const recorded = [...fences.map(({ node }) => node), ...unreadable];
   const stray = nodes.filter((node) => hasOwnTaint(node) && !recorded.includes(node.metadata.name));
   return [

@@ -7,13 +7,13 @@ import { powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 const driver = "rook-ceph.rbd.csi.ceph.com";
 
 const volume = (name: string, clusterID: string): PersistentVolume => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name } },
+  apiVersion: "v1",
+  kind: "PersistentVolume",
+  metadata: { name },
   spec: {
-    ...{
-      accessModes: ["ReadWriteOnce"],
-      capacity: { storage: "1Gi" },
-      claimRef: { namespace: "shop", name },
-    },
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "1Gi" },
+    claimRef: { namespace: "shop", name },
     csi: { driver, volumeHandle: `handle-${name}`, volumeAttributes: { clusterID } },
   },
 });

@@ -61,10 +61,8 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   const isOurs = ({ metadata: { ownerReferences = [] } }: KubeObject) =>
     ownerReferences.every(({ kind, uid }) => kind !== CephCluster.kind || uid === owner.uid);
   const own = deployments.filter(isOurs);
-  const [cleanups, others] = [
-    jobs.filter(isCleanup),
-    jobs.filter((job) => opensDisks(job) && isOurs(job)),
-  ];
+  const cleanups = jobs.filter(isCleanup);
+  const others = jobs.filter((job) => opensDisks(job) && isOurs(job));
   // a Pod that detected an image's version, or searched for mon stores, left no data
   const pods = allPods.filter(
     (pod) => appOf(pod) !== apps.version && appOf(pod) !== apps.storeSearch,

@@ -325,11 +325,9 @@ describe("a deleted CephCluster", () => {
     for (const definition of csiDefinitions)
       await world.kube.create(CustomResourceDefinition, definition);
     await world.kube.create(ClientProfile, {
-      ...{
-        apiVersion: "csi.ceph.io/v1",
-        kind: "ClientProfile",
-        metadata: { namespace, name: "team-id" },
-      },
+      apiVersion: "csi.ceph.io/v1",
+      kind: "ClientProfile",
+      metadata: { namespace, name: "team-id" },
       spec: { cephConnectionRef: { name: namespace } },
     });
     await world.kube.create(
@@ -419,7 +417,8 @@ test.each([
     ...given,
   };
   const world = await readyWorld();
-  const [key, pool] = [{ namespace, name: "myfs" }, { replicated: { size: 3 } }];
+  const key = { namespace, name: "myfs" };
+  const pool = { replicated: { size: 3 } };
   const spec = {
     metadataPool: pool,
     dataPools: [pool],

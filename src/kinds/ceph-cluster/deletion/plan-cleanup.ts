@@ -51,7 +51,8 @@ export function planCleanup(world: CleanupWorld, image: string): CleanupPlan {
   const jobs = new Map(world.jobs.map((job) => [boundTo(job) ?? "", job]));
   const isQuiet = (host: string) => occupants(world, host).length === 0;
   const waiting = present.flatMap((host): NodeWait[] => {
-    const [job, node] = [jobs.get(host), nodes.get(host)];
+    const job = jobs.get(host);
+    const node = nodes.get(host);
     if (job !== undefined && jobEnd(job, "Complete") !== undefined) return [];
     const notReadySince = node && !isNodeReady(node) ? readyChangedAt(node) : undefined;
     if (notReadySince !== undefined)

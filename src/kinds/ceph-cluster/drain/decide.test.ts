@@ -259,7 +259,8 @@ describe("what the operator asks Ceph before the remaining OSDs of a domain may 
     expect(ask(two, { wereClean: false, isMoving: true, open: "node2" })).toEqual([]);
   });
   test("all its OSDs if another one has come back since the drain began: that may still be recovering", () => {
-    const [own, rest] = [osd({ node: 2, ...away(1), downAt: 20 }), osd({ node: 2, id: 7 })];
+    const own = osd({ node: 2, ...away(1), downAt: 20 });
+    const rest = osd({ node: 2, id: 7 });
     expect(ask([osd({ node: 1, upAt: 10 }), own, rest], { open: "node2" })).toEqual([]);
     expect(ask([osd({ node: 1, upAt: 30 }), own, rest], { open: "node2" })).toEqual([2, 7]);
   });

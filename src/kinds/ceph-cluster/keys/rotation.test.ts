@@ -222,7 +222,8 @@ describe("keys of daemons", () => {
       (await world.kube.list(Deployment, { namespace })).map(
         ({ metadata }) => metadata.generation ?? 0,
       );
-    const [old, before] = [keys(world), await generations()];
+    const old = keys(world);
+    const before = await generations();
     await change(world, rotation);
 
     expect(await generations()).toEqual(before.map((each) => each + 1));

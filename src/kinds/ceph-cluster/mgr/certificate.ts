@@ -32,7 +32,8 @@ export async function wantedCertificate(
   if (!ssl) return unusable("noSsl");
   const secret = await kube.get(Secret, { namespace, name });
   if (secret === undefined) return unusable("missing");
-  const [crt = "", key = ""] = [secretText(secret, "tls.crt"), secretText(secret, "tls.key")];
+  const crt = secretText(secret, "tls.crt") ?? "";
+  const key = secretText(secret, "tls.key") ?? "";
   if (!isKeyPair(crt, key)) return unusable("noPair");
   // the module checks the key with a function that knows only RSA
   if (createPrivateKey(key).asymmetricKeyType !== "rsa") return unusable("notRsa");
@@ -50,7 +51,8 @@ export async function ensureCertificate(
   { pair }: WantedCertificate,
 ): Promise<boolean> {
   const name = context.spec.dashboard.sslCertificateRef;
-  const [found, source] = [await getDashboardPem(ceph, "crt"), await getDashboardSecretName(ceph)];
+  const found = await getDashboardPem(ceph, "crt");
+  const source = await getDashboardSecretName(ceph);
   if (name === "" && source !== "") {
     await disableMgrModule(ceph, "dashboard");
     await setDashboardPem(ceph, "crt", "");

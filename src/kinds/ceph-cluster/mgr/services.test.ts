@@ -85,13 +85,12 @@ test("the Service of the dashboard and the ServiceMonitor have the annotations a
     devices: { node1: ["sdb"] },
     nodes: 1,
     spec: {
-      ...{
-        mon: { count: 1 },
-        mgr: { count: 1 },
-        dashboard: { enabled: true },
-        monitoring: { enabled: true },
-      },
-      ...{ annotations: of("note"), labels: of("part") },
+      mon: { count: 1 },
+      mgr: { count: 1 },
+      dashboard: { enabled: true },
+      monitoring: { enabled: true },
+      annotations: of("note"),
+      labels: of("part"),
     },
   });
   await world.kube.create(CustomResourceDefinition, serviceMonitorDefinition);

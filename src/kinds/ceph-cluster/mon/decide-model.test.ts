@@ -167,10 +167,8 @@ const happening = fc.oneof(
 );
 
 describe("for any sequence of events in a model", () => {
-  // oxlint-disable-next-line jackdaw/long-functions -- one story, told event by event
   test("no change costs the quorum, and without failures the number of mons reaches the wanted one", () => {
     fc.assert(
-      // oxlint-disable-next-line jackdaw/long-functions -- the same story
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.nat(9),
@@ -192,10 +190,8 @@ describe("for any sequence of events in a model", () => {
             // an only mon has a majority only for itself
             if (!world.hasQuorum()) throw new Error(`${JSON.stringify(decision)} costs the quorum`);
             const { mons } = world;
-            const [inMap, there] = [
-              [...mons.values()].filter((mon) => mon.map).length,
-              [...mons.values()].filter((mon) => mon.member).length,
-            ];
+            const inMap = [...mons.values()].filter((mon) => mon.map).length;
+            const there = [...mons.values()].filter((mon) => mon.member).length;
             if (decision.type === "add" && there > Math.max(wanted, inMap) + 1)
               throw new Error("more than one mon beyond what is wanted");
             return decision;

@@ -359,7 +359,8 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
       at === undefined || at <= world.now
         ? ""
         : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
-    const [trouble, words] = [troubleOfPod(world, mon.id, placed), troubleOf(world, plan, mon.id)];
+    const trouble = troubleOfPod(world, mon.id, placed);
+    const words = troubleOf(world, plan, mon.id);
     const hasOwnStory = next !== "" || mon.isUnmanaged || mon.movedTo !== undefined;
     if (trouble !== undefined && !hasOwnStory) shared.push({ object: nameMon(mon), trouble });
     else if (words !== undefined) single.push(`${nameMon(mon)} ${words}${next}`);
@@ -374,7 +375,8 @@ function troubleOfPod(
   among: readonly { readonly id: string }[] = [{ id }],
 ): Trouble | undefined {
   const of = (mon: string) => daemonTrouble(world, names.mon(mon), monType.fields);
-  const [trouble, all] = [of(id), among.flatMap((mon) => of(mon.id) ?? [])];
+  const trouble = of(id);
+  const all = among.flatMap((mon) => of(mon.id) ?? []);
   return trouble && explainMonExit(trouble, all);
 }
 

@@ -141,8 +141,14 @@ export interface MonOut {
 /** The operator never changes such a mon, but the majority depends on it. */
 const externalMon = {
   isExternal: true,
-  ...{ isUnmanaged: true, isInMap: true, isMember: false },
-  ...{ hasDeployment: false, hasService: false, mayRun: false, runs: false, keepsOthersOff: false },
+  isUnmanaged: true,
+  isInMap: true,
+  isMember: false,
+  hasDeployment: false,
+  hasService: false,
+  mayRun: false,
+  runs: false,
+  keepsOthersOff: false,
 } as const;
 
 /**

@@ -97,7 +97,11 @@ function decideFrom(
   const { spec } = world.context;
   const asked = askedNetwork(spec);
   const observed = monViews({
-    ...{ objects, quorum, unmanaged: world.unmanaged, now: world.now, asked },
+    objects,
+    quorum,
+    unmanaged: world.unmanaged,
+    now: world.now,
+    asked,
     zoneLabel: spec.mon.zoneLabel,
     externalIds: spec.mon.externalIds,
     claimsIn: (zone) => requestedClaim(spec, zone) !== undefined,

@@ -74,7 +74,12 @@ function opening(context: DaemonContext, osd: PlacedOsd, image: string): PodTemp
         volumeMounts: [lvmLocks.mount],
       };
   return devicePodTemplate(context, {
-    ...{ image, labels: {}, containerName: "activate", program: program(), spec: {}, ...parts },
+    image,
+    labels: {},
+    containerName: "activate",
+    program: program(),
+    spec: {},
+    ...parts,
     wanted: {
       fsid: context.fsid,
       osd: id,

@@ -21,10 +21,8 @@ async function reinstalled(storage: object): Promise<TestWorld> {
     spec: { storage: { useAllNodes: true, deviceFilter: "sdb" } },
   });
   const identity = { ...key, name: "rook-ceph-mon" };
-  const [{ apiVersion, kind, spec }, saved] = [
-    await old.cluster(),
-    await old.kube.get(Secret, identity),
-  ];
+  const { apiVersion, kind, spec } = await old.cluster();
+  const saved = await old.kube.get(Secret, identity);
   await old.kube.delete(CephCluster, key);
   await old.settle();
   for (const node of Object.keys(devices))

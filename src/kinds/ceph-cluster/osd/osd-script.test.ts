@@ -7,7 +7,8 @@ import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
 import { osdCodes } from "./explain-exit.ts";
 import osdScript from "./osd.sh";
 
-const [MiB, GiB] = [2 ** 20, 2 ** 30];
+const MiB = 2 ** 20;
+const GiB = 2 ** 30;
 
 /** What the script finds on its node; sizes in bytes. */
 interface Scene {

@@ -403,7 +403,9 @@ def label(path):
   );
 
   withPython("wipes what wipefs leaves of an OSD, unless Ceph still knows the OSD", () => {
-    const [purged, kept, neverUp] = ["aaaaaaa1-0000", "aaaaaaa2-0000", "aaaaaaa3-0000"];
+    const purged = "aaaaaaa1-0000";
+    const kept = "aaaaaaa2-0000";
+    const neverUp = "aaaaaaa3-0000";
     const on = {
       sdb: { copies: [purged] },
       sdc: { copies: [purged, kept] },

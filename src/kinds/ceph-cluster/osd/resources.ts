@@ -23,7 +23,8 @@ export async function withOwnResources(
   const { nodes, stray } = isClassUnknown ? await osdTree(ceph) : { nodes: [], stray: [] };
   const classes = new Map([...nodes, ...stray].map(({ id, device_class }) => [id, device_class]));
   return osds.map((osd) => {
-    const [set, field] = [setOf(context, osd.claims), "storage.storageClassDeviceSets[].resources"];
+    const set = setOf(context, osd.claims);
+    const field = "storage.storageClassDeviceSets[].resources";
     if (set?.resources) return { ...osd, own: { resources: set.resources, field } };
     const withoutSet =
       osd.claims && set === undefined

@@ -61,7 +61,8 @@ type RatioConflict =
 /** The highest one first. */
 function wantedRatios({ context }: World, dump: OsdMap): Ratio[] {
   return ratios.map(({ name, field }) => {
-    const [wanted, now] = [context.spec.storage.ratios[name], ratiosOf(dump)[name]];
+    const wanted = context.spec.storage.ratios[name];
+    const now = ratiosOf(dump)[name];
     return { name, field, now, value: wanted ?? now, isInSpec: wanted !== undefined };
   });
 }
@@ -167,7 +168,8 @@ export async function ensurePrimaryAffinities(
 ): Promise<void> {
   const current = new Map(dump.osds.map(({ uuid, primary_affinity }) => [uuid, primary_affinity]));
   for (const osd of osds) {
-    const [wanted, now] = [weightingFor(context, osd).primaryAffinity, current.get(osd.uuid)];
+    const wanted = weightingFor(context, osd).primaryAffinity;
+    const now = current.get(osd.uuid);
     if (
       wanted !== undefined &&
       now !== undefined &&

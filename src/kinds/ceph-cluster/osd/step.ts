@@ -149,20 +149,18 @@ export async function ensureOsds(
   const areOthersUp =
     out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;
   const findings: OsdFindings = {
-    ...{
-      world,
-      looks,
-      claims: claims.looks,
-      removals,
-      refused,
-      kept,
-      wanted,
-      running,
-      out,
-      dump,
-      rollout,
-      rejected,
-    },
+    world,
+    looks,
+    claims: claims.looks,
+    removals,
+    refused,
+    kept,
+    wanted,
+    running,
+    out,
+    dump,
+    rollout,
+    rejected,
     copies: areOthersUp ? await copiesWithout(world, act, out, dump) : undefined,
     unknown: selected.unknown,
     unusable: selected.unusable.filter((name) => !existing.some((osd) => osd.hostname === name)),
@@ -186,17 +184,14 @@ export async function ensureOsds(
       ...explainPlaces(misplaced, await overweightOsds(world, act)),
     ],
     remarks: [
-      ...[...sayUnconfirmed(removals.unconfirmed), ...sayEncryption(findings, existing)],
-      ...[
-        ...looks.flatMap(({ preparation }) => remarksOf(preparation)),
-        ...sayLooksRejected(inspected.rejected),
-      ],
-      ...[
-        ...sayNotUsed(refused),
-        ...sayKept(kept),
-        ...explainSets(world, existing),
-        ...sayRatios(world, dump),
-      ],
+      ...sayUnconfirmed(removals.unconfirmed),
+      ...sayEncryption(findings, existing),
+      ...looks.flatMap(({ preparation }) => remarksOf(preparation)),
+      ...sayLooksRejected(inspected.rejected),
+      ...sayNotUsed(refused),
+      ...sayKept(kept),
+      ...explainSets(world, existing),
+      ...sayRatios(world, dump),
     ],
   };
 }

@@ -12,7 +12,9 @@ export async function newestEpochBefore(
   time: number,
 ): Promise<number> {
   const falling = [...new Set(epochs)].filter((epoch) => epoch > 0).sort((a, b) => b - a);
-  let [first, end, next] = [0, falling.length, 0];
+  let first = 0;
+  let end = falling.length;
+  let next = 0;
   while (first < end) {
     const at = await osdMapTime(ceph, falling[next] ?? 0, { signal });
     if (at === undefined || at <= time) end = next;

@@ -83,20 +83,19 @@ function readOsd(deployment: Deployment): PlacedOsd | undefined {
   const uuid = env("ROOK_OSD_UUID");
   const flag = (prefix: string) =>
     container?.args?.find((a) => a.startsWith(prefix))?.slice(prefix.length);
-  const [crushLocation, initialWeight] = [flag("--crush-location="), flag(initialWeightFlag)];
+  const crushLocation = flag("--crush-location=");
+  const initialWeight = flag(initialWeightFlag);
   if (!Number.isInteger(id) || hostname === "" || uuid === "" || crushLocation === undefined)
     return undefined;
   const { [keyRecordAnnotation]: keyRecord, [keyIdAnnotation]: keyId } =
     deployment.spec?.template.metadata?.annotations ?? {};
   return {
-    ...{
-      id,
-      uuid,
-      hostname,
-      deviceClass: env("ROOK_OSD_DEVICE_CLASS"),
-      crushLocation,
-      ...storageOf(deployment, env),
-    },
+    id,
+    uuid,
+    hostname,
+    deviceClass: env("ROOK_OSD_DEVICE_CLASS"),
+    crushLocation,
+    ...storageOf(deployment, env),
     ...(initialWeight !== undefined && { initialWeight }),
     ...(keyRecord === undefined ? {} : { keyRecord }),
     ...(keyId === pendingKeyId && { takesPendingKey: true }),
@@ -114,11 +113,9 @@ function storageOf(
   env: (name: string) => string,
 ): Pick<PlacedOsd, "device" | "volume" | "claims" | "isEncrypted" | "store"> {
   const { labels = {} } = deployment.metadata;
-  const [path, names, store = "bluestore"] = [
-    env("ROOK_BLOCK_PATH"),
-    claimNamesOf(deployment),
-    labels["osd-store"] || undefined,
-  ];
+  const path = env("ROOK_BLOCK_PATH");
+  const names = claimNamesOf(deployment);
+  const store = (labels["osd-store"] || undefined) ?? "bluestore";
   // older Deployments of Rook lack the label
   const isEncrypted =
     labels["encrypted"] === "true" ||
@@ -127,11 +124,10 @@ function storageOf(
   const ofStore = store === "bluestore" ? {} : { store };
   const common = { ...ofStore, ...(isEncrypted && { isEncrypted }) };
   if (names !== undefined) {
-    const [set = "", isPortable] = [labels[claimLabels.set], labels["portable"] === "true"];
-    const [topology, size] = [
-      isPortable ? env("ROOK_TOPOLOGY_AFFINITY") : "",
-      env("ROOK_OSD_PVC_SIZE"),
-    ];
+    const set = labels[claimLabels.set] ?? "";
+    const isPortable = labels["portable"] === "true";
+    const topology = isPortable ? env("ROOK_TOPOLOGY_AFFINITY") : "";
+    const size = env("ROOK_OSD_PVC_SIZE");
     return { ...common, device: "", claims: { set, names, isPortable, topology, size } };
   }
   // Rook's label follows the spec, also for an OSD that is not encrypted. Its oldest OSDs have no

@@ -74,7 +74,10 @@ export function selectionOf(storage: Storage, node?: NormalizedNode): DeviceSele
   const field = selectingFields.find((each) => isSelecting(all, each));
   const { deviceClass = "", osdsPerDevice } = { ...storage.config, ...node?.config };
   return {
-    ...{ devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: false },
+    devices: [],
+    deviceFilter: "",
+    devicePathFilter: "",
+    useAllDevices: false,
     ...(field === undefined ? {} : { [field]: all[field] }),
     deviceClass,
     ...(osdsPerDevice === undefined ? {} : { osdsPerDevice }),

@@ -21,7 +21,9 @@ import { ConfigMap, Deployment, Node, type PodSpec } from "../../../kube/kinds.t
 import type { Kind, KubeObject, ManagedFields } from "../../../kube/object.ts";
 
 const { namespace } = clusterKey;
-const [mon, mgr, osd] = ["rook-ceph-mon-a", "rook-ceph-mgr-a", "rook-ceph-osd-0"];
+const mon = "rook-ceph-mon-a";
+const mgr = "rook-ceph-mgr-a";
+const osd = "rook-ceph-osd-0";
 
 let ofRook: CrashWorldState;
 let world: CrashWorld;
@@ -111,13 +113,12 @@ const ready = () =>
   world.user.get(CephCluster, clusterKey)?.status?.conditions?.find(({ type }) => type === "Ready");
 const plan = () =>
   makePlan({
-    ...{
-      kube: world.kube,
-      connector: world.sim.ceph,
-      now: world.clock.now(),
-      random: (count) => new Uint8Array(count),
-    },
-    ...{ operatorNamespace: namespace, deviceIntervalMs: 0 },
+    kube: world.kube,
+    connector: world.sim.ceph,
+    now: world.clock.now(),
+    random: (count) => new Uint8Array(count),
+    operatorNamespace: namespace,
+    deviceIntervalMs: 0,
   });
 
 async function takeOver(): Promise<void> {

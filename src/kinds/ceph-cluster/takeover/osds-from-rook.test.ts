@@ -133,11 +133,9 @@ function readByRook({ metadata, spec }: Deployment) {
     ...Object.fromEntries(
       Object.entries(metadata.labels ?? {}).filter(([name]) => labels.test(name)),
     ),
-    ...{
-      nodeSelector,
-      selector: spec?.selector,
-      location: args.find((arg) => arg.startsWith("--crush-location=")),
-    },
+    nodeSelector,
+    selector: spec?.selector,
+    location: args.find((arg) => arg.startsWith("--crush-location=")),
   };
 }
 

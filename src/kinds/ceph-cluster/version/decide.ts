@@ -89,7 +89,8 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
   if (!isUpdate({ target: wanted, daemons }))
     return question.exists ? undefined : faultRefusal(question, []);
   const running = runningVersions(question);
-  const [oldest, newest] = [running[0], running.at(-1)];
+  const oldest = running[0];
+  const newest = running.at(-1);
   if (oldest === undefined || newest === undefined) return undefined;
   if (compareCephVersions(wanted.version, newest) < 0) {
     if (wanted.version.major < newest.major) return { type: "olderRelease", newest };

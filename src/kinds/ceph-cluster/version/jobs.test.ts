@@ -5,7 +5,8 @@ import { Deployment, Job, Node } from "../../../kube/kinds.ts";
 import { powerAnnotation } from "../../../simkube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
-const [old, next] = ["quay.io/ceph/ceph:v20.2.5", "quay.io/ceph/ceph:v21.2.0"];
+const old = "quay.io/ceph/ceph:v20.2.5";
+const next = "quay.io/ceph/ceph:v21.2.0";
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const nodeSelectorTerms = [
   { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: ["node4"] }] },

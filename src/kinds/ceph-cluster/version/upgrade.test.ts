@@ -74,8 +74,17 @@ describe("an update of Ceph", () => {
     });
 
     expect(order.map((name) => name.replace("rook-ceph-", ""))).toEqual([
-      ...["mon-a", "mon-b", "mon-c", "mgr-b", "mgr-a", "osd-0", "osd-1", "osd-2"],
-      ...["crashcollector-node1", "crashcollector-node2", "crashcollector-node3"],
+      "mon-a",
+      "mon-b",
+      "mon-c",
+      "mgr-b",
+      "mgr-a",
+      "osd-0",
+      "osd-1",
+      "osd-2",
+      "crashcollector-node1",
+      "crashcollector-node2",
+      "crashcollector-node3",
     ]);
     expect(said).toEqual([
       "Detecting Ceph version of quay.io/ceph/ceph:v20.2.4; meanwhile the cluster stays at 18.2.7",

@@ -69,7 +69,8 @@ export function* podRules(pod: Pod, before: Pod | undefined): Causes {
   yield* podSpecRules(pod.spec ?? {}, "spec");
   yield* atLeast("spec.terminationGracePeriodSeconds", pod.spec?.terminationGracePeriodSeconds, 0);
   if (before === undefined) return;
-  const [now, old] = [pod.spec?.containers ?? [], before.spec?.containers ?? []];
+  const now = pod.spec?.containers ?? [];
+  const old = before.spec?.containers ?? [];
   if (now.length !== old.length) {
     yield forbidden("spec.containers", "pod updates may not add or remove containers");
     return;

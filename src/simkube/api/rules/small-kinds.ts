@@ -60,10 +60,8 @@ const approval = "api-approved.kubernetes.io";
  */
 export function* definitionRules({ metadata, spec }: CustomResourceDefinition): Causes {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(spec?.group ?? "")) return;
-  const [field, value = ""] = [
-    `metadata.annotations[${approval}]`,
-    metadata.annotations?.[approval],
-  ];
+  const field = `metadata.annotations[${approval}]`;
+  const value = metadata.annotations?.[approval] ?? "";
   const why = `protected groups must have approval annotation "${approval}"`;
   if (value === "") yield required(field, why);
   else if (!/^(unapproved|[a-z][a-z\d+.-]*:\/\/[^/])/.test(value))

@@ -107,11 +107,9 @@ export const mutants = [
   {
     name: "recover-leaves-restored-pods",
     what: "the recovery waits in vain for a restored Pod",
-    ...{
-      file: "src/cli/recover/write.ts",
-      test: "src/cli/recover/left-behind.test.ts",
-      named: "Pods without their",
-    },
+    file: "src/cli/recover/write.ts",
+    test: "src/cli/recover/left-behind.test.ts",
+    named: "Pods without their",
     find: "(metadata.ownerReferences ?? []).length === 0",
     put: "false",
   },

@@ -136,17 +136,13 @@ describe("a cluster whose spec changes", () => {
   test("encrypts and compresses, which also requires msgr2, and stops", async () => {
     await connect(world, { encryption: { enabled: true }, compression: { enabled: true } });
     const secure = [
-      ...[
-        "--ms-cluster-mode=secure",
-        "--ms-service-mode=secure",
-        "--ms-client-mode=secure",
-        "--ms-osd-compress-mode=force",
-      ],
-      ...[
-        "--ms-mon-cluster-mode=secure",
-        "--ms-mon-service-mode=secure",
-        "--ms-mon-client-mode=secure",
-      ],
+      "--ms-cluster-mode=secure",
+      "--ms-service-mode=secure",
+      "--ms-client-mode=secure",
+      "--ms-osd-compress-mode=force",
+      "--ms-mon-cluster-mode=secure",
+      "--ms-mon-service-mode=secure",
+      "--ms-mon-client-mode=secure",
     ];
     for (const daemon of ["mon-b", "mgr-a", "osd-1"])
       expect(await argumentsOf(world, daemon)).toEqual(expect.arrayContaining(secure));

@@ -106,7 +106,8 @@ test("a restored Service gets the address in the monmap, not a wrong one in the 
 
 test("if another Service has taken a mon's address, the status says so, and the address stays recorded", async () => {
   const world = await startWith(3);
-  const [before, [clusterIP = ""]] = [await listed(world), await addresses(world)];
+  const before = await listed(world);
+  const [clusterIP = ""] = await addresses(world);
   await restore(world, "a");
   await world.kube.create(Service, {
     apiVersion: "v1",
@@ -129,7 +130,8 @@ test.each([
   "a wrong address in the endpoints does not cost a mon the Service that %s",
   async (_what, losesDeployment) => {
     const world = await startWith(3);
-    const [before, service] = [await listed(world), await serviceOf(world, "c")];
+    const before = await listed(world);
+    const service = await serviceOf(world, "c");
     await mistype(world);
     if (losesDeployment) await removeDeployment(world, "c");
     else silenceCeph(world);

@@ -214,15 +214,13 @@ function placeOnSameNode(
   const isGoing = new Set(hostsOf(going));
   const find = (candidates: readonly Stored<Node>[]) => {
     const placed = findPlaces({
-      ...{
-        ids: [id],
-        taken,
-        nodes,
-        candidates,
-        placement,
-        allowMultiplePerNode: false,
-        takeTurns: true,
-      },
+      ids: [id],
+      taken,
+      nodes,
+      candidates,
+      placement,
+      allowMultiplePerNode: false,
+      takeTurns: true,
       zones: anyOf(zones),
     });
     return placed.state === "placed" ? placed.hostnames.get(id) : undefined;

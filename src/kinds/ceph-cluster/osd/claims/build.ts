@@ -161,22 +161,19 @@ export function claimPlacement(
 const tunings = {
   slow: { "osd-recovery-sleep": 0.1, "osd-snap-trim-sleep": 2, "osd-delete-sleep": 2 },
   fast: {
-    ...{ "osd-op-num-threads-per-shard": 2, "osd-op-num-shards": 8 },
-    ...{ "osd-recovery-sleep": 0, "osd-snap-trim-sleep": 0, "osd-delete-sleep": 0 },
-    ...{
-      "bluestore-min-alloc-size": 4096,
-      "bluestore-prefer-deferred-size": 0,
-      "bluestore-max-blob-size": 65_536,
-    },
-    ...{
-      "bluestore-compression-min-blob-size": 8192,
-      "bluestore-compression-max-blob-size": 65_536,
-    },
-    ...{
-      "bluestore-cache-size": 3 * 2 ** 30,
-      "bluestore-throttle-cost-per-io": 4000,
-      "bluestore-deferred-batch-ops": 16,
-    },
+    "osd-op-num-threads-per-shard": 2,
+    "osd-op-num-shards": 8,
+    "osd-recovery-sleep": 0,
+    "osd-snap-trim-sleep": 0,
+    "osd-delete-sleep": 0,
+    "bluestore-min-alloc-size": 4096,
+    "bluestore-prefer-deferred-size": 0,
+    "bluestore-max-blob-size": 65_536,
+    "bluestore-compression-min-blob-size": 8192,
+    "bluestore-compression-max-blob-size": 65_536,
+    "bluestore-cache-size": 3 * 2 ** 30,
+    "bluestore-throttle-cost-per-io": 4000,
+    "bluestore-deferred-batch-ops": 16,
   },
 } as const;
 
@@ -262,7 +259,11 @@ export function claimJob(
     spec: {
       backoffLimit: 0,
       template: devicePodTemplate(context, {
-        ...{ image, labels, containerName: "provision", program: program(), ...parts },
+        image,
+        labels,
+        containerName: "provision",
+        program: program(),
+        ...parts,
         wanted: {
           fsid: context.fsid,
           ...wanted,

@@ -236,10 +236,8 @@ describe("a device set", () => {
 
   test("is told to delete the claim of a purged OSD, and leaves one alone that has lost its id label", async () => {
     const world = await start();
-    const [key, name = ""] = [
-      { namespace, name: "rook-ceph-osd-2" },
-      (await placedOsds(world))[2]?.claims?.names.data,
-    ];
+    const key = { namespace, name: "rook-ceph-osd-2" };
+    const name = (await placedOsds(world))[2]?.claims?.names.data ?? "";
     await world.kube.mergePatch(Deployment, key, { spec: { replicas: 0 } });
     await world.clock.advance(60_000);
     await world.ceph

@@ -50,13 +50,11 @@ export function rotationCronJob(
     topologyKey: "kubernetes.io/hostname",
   };
   const template = devicePodTemplate(context, {
-    ...{
-      image,
-      containerName: "key-rotation",
-      program: program(),
-      volumes: [volume, lvmLocks.volume],
-      volumeMounts: [mount, lvmLocks.mount],
-    },
+    image,
+    containerName: "key-rotation",
+    program: program(),
+    volumes: [volume, lvmLocks.volume],
+    volumeMounts: [mount, lvmLocks.mount],
     // without the OSD's id, by which users select the OSD's own Pod
     labels: appLabels(apps.osdKeyRotation, namespace),
     wanted: { fsid: context.fsid, osd: osd.id, claims: osd.claims.names, ...wanted },
@@ -70,7 +68,9 @@ export function rotationCronJob(
     apiVersion: "batch/v1",
     kind: "CronJob",
     metadata: {
-      ...{ name: `${apps.osdKeyRotation}-${osd.id}`, namespace, labels },
+      name: `${apps.osdKeyRotation}-${osd.id}`,
+      namespace,
+      labels,
       ownerReferences: [{ apiVersion: "apps/v1", kind: "Deployment", name, uid, controller: true }],
     },
     spec: {

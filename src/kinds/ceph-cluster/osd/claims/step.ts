@@ -196,10 +196,8 @@ async function maintainClaims(
       }),
     );
   for (const role of claimRoles) {
-    const [claim, wanted] = [
-      claims[role],
-      set.templates.find((template) => template.role === role)?.spec,
-    ];
+    const claim = claims[role];
+    const wanted = set.templates.find((template) => template.role === role)?.spec;
     // a larger volume than was asked for needs no request, which a class without expansion would
     // refuse
     const has = Math.max(
@@ -251,14 +249,12 @@ async function prepareSlot(
   const found = world.jobs.find(({ metadata }) => metadata.name === claimJobName(name));
   const { image, keyType } = settings;
   const wanted = claimJob(context, {
-    ...{
-      set,
-      index,
-      names,
-      claimUid,
-      image: image.image,
-      mkfsDefaults: mkfsDefaultsOf(image.version),
-    },
+    set,
+    index,
+    names,
+    claimUid,
+    image: image.image,
+    mkfsDefaults: mkfsDefaultsOf(image.version),
     keyType,
     // another claim's Job may take an id meanwhile, which is no reason to interrupt this one
     reuse: found === undefined ? (settings.reuse?.(slot) ?? []) : reuseOf(found),
@@ -326,13 +322,11 @@ async function follow(
   const { labels = {} } = node.metadata;
   const lowest = topologyTypes.map(([, label]) => label).findLast((label) => labels[label]);
   const osd: PlacedOsd = {
-    ...{
-      id: told.id,
-      uuid: told.uuid,
-      device: "",
-      deviceClass: told.deviceClass || set.deviceClass,
-      crushLocation: "",
-    },
+    id: told.id,
+    uuid: told.uuid,
+    device: "",
+    deviceClass: told.deviceClass || set.deviceClass,
+    crushLocation: "",
     hostname: set.isPortable ? names.data : hostnameOf(node),
     ...(form.includes("encrypted") && { isEncrypted: true }),
     claims: {

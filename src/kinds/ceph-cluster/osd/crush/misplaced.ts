@@ -40,10 +40,8 @@ export async function placePortableHosts(
   const above = bucketsAbove(await osdTree(ceph));
   const misplaced = portable.flatMap(({ id, crushLocation }): MisplacedHost[] => {
     const host = hostOfLocation(crushLocation) ?? "";
-    const [actual, levels] = [
-      above(host),
-      bucketsOf(crushLocation).filter(([type]) => type !== "host"),
-    ];
+    const actual = above(host);
+    const levels = bucketsOf(crushLocation).filter(([type]) => type !== "host");
     const [type] = levels.find(([each, name]) => (actual.get(each) ?? name) !== name) ?? [];
     // below another root, a user has named the buckets
     if (type === undefined || type === "root") return [];

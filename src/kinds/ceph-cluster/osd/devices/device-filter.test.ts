@@ -25,15 +25,13 @@ const texts = [
 ];
 
 const patterns = [
-  ...[
-    "^sd[b-d]$",
-    "^nvme.n1",
-    "^/dev/disk/by-path/pci-.*",
-    "^sd[^a]",
-    "(sdb|sdc)",
-    "^vd[b-z]+$",
-    "^sd.{1,2}$",
-  ],
+  "^sd[b-d]$",
+  "^nvme.n1",
+  "^/dev/disk/by-path/pci-.*",
+  "^sd[^a]",
+  "(sdb|sdc)",
+  "^vd[b-z]+$",
+  "^sd.{1,2}$",
   // Python's `re` would not end
   String.raw`^/dev/disk/by-id/(\w+-?)+-part1$`,
   "^(.*)*X$",

@@ -57,10 +57,8 @@ export function isLookDue(input: {
         mayAnyHaveMoved(input, osds))
     );
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
-  const [before, bootId] = [
-    job.metadata.annotations?.[bootIdAnnotation],
-    node.status?.nodeInfo?.bootID,
-  ];
+  const before = job.metadata.annotations?.[bootIdAnnotation];
+  const bootId = node.status?.nodeInfo?.bootID;
   if (before !== undefined && bootId && before !== bootId) return true;
   return intervalMs > 0 && age >= intervalMs * (1 + spread(node.metadata.name));
 }

@@ -314,7 +314,8 @@ function failureOf(job: Job): number | undefined {
 
 /** Newest first. */
 function byAge(a: Job, b: Job): number {
-  const [left = "", right = ""] = [a.metadata.creationTimestamp, b.metadata.creationTimestamp];
+  const left = a.metadata.creationTimestamp ?? "";
+  const right = b.metadata.creationTimestamp ?? "";
   return left < right ? 1 : left > right ? -1 : 0;
 }
 

@@ -21,7 +21,8 @@ const daemonsOf = (osds: readonly PlacedOsd[]) => sayObjects(osds.map(({ id }) =
 export function sayRemovals(world: World, { underWay, queued, waiting }: Removals): string {
   if (underWay.length === 0)
     return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(waiting)}`;
-  const [first, others] = [underWay.slice(0, 3), underWay.slice(3)];
+  const first = underWay.slice(0, 3);
+  const others = underWay.slice(3);
   return [
     ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
     ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),

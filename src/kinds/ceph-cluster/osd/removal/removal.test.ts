@@ -109,7 +109,8 @@ describe("the replacement of an OSD", () => {
 
   test("works for a disk that is gone, and for a node that is gone", async () => {
     const world = await osdWorld([...four, "sdb#e"], all);
-    const [[pulled = -1], [lost = -1]] = [await idsOn(world, "node4"), await idsOn(world, "node5")];
+    const [pulled = -1] = await idsOn(world, "node4");
+    const [lost = -1] = await idsOn(world, "node5");
     await setDisks(world, "node4", "");
     await world.kube.delete(Node, { name: "node5" });
     await world.clock.advance(120_000);
@@ -342,7 +343,8 @@ describe("an OSD on claims", () => {
 
   test("is replaced with new claims and a new passphrase, under its id", async () => {
     const world = await osdWorld(["", "", ""], withSet(set));
-    const [before, uuid] = [await uids(world), inCeph(world, 2)?.uuid];
+    const before = await uids(world);
+    const uuid = inCeph(world, 2)?.uuid;
     await request(world, "replace", 2);
 
     expect((await uids(world)).filter((uid) => !before.includes(uid))).toHaveLength(2);
@@ -365,10 +367,8 @@ describe("an OSD on claims", () => {
       metadata: { labels },
       spec: { containers: [{ name: "osd", image: "ceph" }] },
     };
-    const [metadata, spec] = [
-      { namespace, name: "rook-ceph-osd-9", labels },
-      { replicas: 0, selector: { matchLabels: labels }, template },
-    ];
+    const metadata = { namespace, name: "rook-ceph-osd-9", labels };
+    const spec = { replicas: 0, selector: { matchLabels: labels }, template };
     await world.kube.create(Deployment, {
       apiVersion: "apps/v1",
       kind: "Deployment",

@@ -14,7 +14,8 @@ import type { RemovalGoal } from "./decide.ts";
 const program = lazyProgram("wipe_osd");
 
 /** Labels of the Job with its input. */
-const [goalLabel, uuidLabel] = ["osd.rook.io/goal", "osd.rook.io/uuid"] as const;
+const goalLabel = "osd.rook.io/goal";
+const uuidLabel = "osd.rook.io/uuid";
 
 /** Label of a Job whose OSD was out before the Job was created. */
 const wasOutLabel = "osd.rook.io/was-out";
@@ -45,7 +46,11 @@ export function wipeJob(
   const usesVault = claims && isEncrypted && context.spec.security.keyStore.type === "vault";
   const vault = usesVault ? passphraseAccess(context, claims.names.data) : undefined;
   const template = devicePodTemplate(context, {
-    ...{ hostname, image, labels, containerName: "wipe", program: program() },
+    hostname,
+    image,
+    labels,
+    containerName: "wipe",
+    program: program(),
     wanted: {
       fsid: context.fsid,
       osd: id,

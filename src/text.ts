@@ -12,7 +12,28 @@ export function parseJson(text: string): unknown {
 /** A text in base64, as the `data` of a Secret contains it. */
 export const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
-/** `a, b`, or `a, b, c and 7 more`: at most `most` items by name. */
-export function saySome(all: readonly string[], most = 3): string {
-  return `${all.slice(0, most).join(", ")}${all.length > most ? ` and ${all.length - most} more` : ""}`;
+/**
+ * `a`, `a and b`, or `a, b, c and 7 more`. It names `most` items, and one more if that is the last.
+ */
+export function sayObjects(objects: readonly string[], most = 3): string {
+  if (objects.length <= 1) return objects.join("");
+  const isCut = objects.length > most + 1;
+  const named = objects.slice(0, isCut ? most : -1);
+  const last = isCut ? `${objects.length - most} more` : objects.at(-1);
+  return `${named.join(", ")} and ${last}`;
+}
+
+/** The words that go with a count: `one` for 1, and otherwise `several`, by default with an s. */
+export function plural(count: number, one: string, several = `${one}s`): string {
+  return count === 1 ? one : several;
+}
+
+/** `1 node`, or `3 nodes`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${plural(count, noun)}`;
+}
+
+/** `mon.a is`, or `mon.a and mon.b are`. */
+export function sayAre(objects: readonly string[]): string {
+  return `${sayObjects(objects)} ${plural(objects.length, "is", "are")}`;
 }

@@ -519,8 +519,8 @@ export const commands = {
       },
       once: { about: "exit at the end of the demo" },
       timeout: {
-        value: "SECONDS",
-        about: "the time that --once allows for each part; default: 60, more for many OSDs",
+        value: "TIME",
+        about: "the time that --once allows for each part; default: 60s, more for many OSDs",
       },
     },
     examples: [

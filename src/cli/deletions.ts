@@ -2,7 +2,6 @@
 // `shutdown` say the same about them.
 
 import { type Advice, advise, command } from "../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../daemons/diagnosis/trouble.ts";
 import {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -10,6 +9,7 @@ import {
   type Stored,
   type StoredReader,
 } from "../kube/index.ts";
+import { plural, sayObjects } from "../text.ts";
 import { isOfDaemon } from "./daemon-claims.ts";
 
 /** What has happened, and the steps back. */
@@ -75,7 +75,7 @@ export function explainDeletedClaims(
   deleted: readonly Stored<PersistentVolumeClaim>[],
   endangered: readonly PersistentVolumeClaim[],
 ): DeletionWords {
-  const claims = `${deleted.length === 1 ? "claim" : "claims"} ${sayObjects(deleted.map(({ metadata }) => metadata.name).sort())}`;
+  const claims = `${plural(deleted.length, "claim")} ${sayObjects(deleted.map(({ metadata }) => metadata.name).sort())}`;
   const what = `Kubernetes is deleting ${claims} of mons or OSDs`;
   if (endangered.length === 0)
     return {

@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { clusterFlags, outputFlag } from "./command.ts";
-import { asksForHelp, readFlags } from "./read-flags.ts";
+import { asksForHelp, readDuration, readFlags } from "./read-flags.ts";
 
 const flags = {
   ...clusterFlags,
@@ -71,3 +71,23 @@ test.each<[args: string[], expected: boolean]>([
     expected,
   ]);
 });
+
+test.each([
+  ["90", 90_000],
+  ["0", 0],
+  ["007s", 7000],
+  ["1e3", 1_000_000],
+  ["10m", 600_000],
+  ["999999h", 999_999 * 3_600_000],
+  ["1m30s", 90_000],
+  ["1.5h", 5_400_000],
+])("reads the duration %s", (text, milliseconds) => {
+  expect(readDuration("--timeout", text)).toBe(milliseconds);
+});
+
+test.each(["", " ", "-5", "soon", "1d", "1m30", "9".repeat(400)])(
+  "refuses the duration %j",
+  (text) => {
+    expect(() => readDuration("--timeout", text)).toThrow("it must be a time such as 90s");
+  },
+);

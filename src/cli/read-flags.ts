@@ -1,6 +1,8 @@
 // The only reader of the command line. It uses Node's parser: the operator must not load commander,
 // which also refuses `--yes=true`.
+
 import { parseArgs } from "node:util";
+import { parseDuration } from "../api/shared/duration.ts";
 
 /** An invalid flag or setting; the message is meant for the user. */
 export class SettingsError extends Error {
@@ -167,12 +169,32 @@ function checked(name: string, flag: Flag, given: string | undefined): string {
   return value;
 }
 
-/** The milliseconds of a flag's value such as `90s`, `10m` or `1h`. @throws SettingsError */
+/**
+ * The milliseconds of a flag's value. It is a duration as kubectl takes it, such as `90s` or
+ * `1m30s`, or a number of seconds.
+ *
+ * @throws SettingsError
+ */
 export function readDuration(flag: string, text: string): number {
-  const [, count, unit = "s"] = /^(\d{1,6})([smh])?$/.exec(text) ?? [];
-  if (count === undefined)
+  const seconds = Number(text);
+  const isSeconds = text.trim() !== "" && Number.isInteger(seconds) && seconds >= 0;
+  const milliseconds = isSeconds ? seconds * 1000 : parseDuration(text);
+  if (milliseconds === undefined || milliseconds > Number.MAX_SAFE_INTEGER)
     throw new SettingsError(
       `${flag} is ${JSON.stringify(text)}; it must be a time such as 90s, 10m or 1h`,
     );
-  return Number(count) * (unit === "h" ? 3600 : unit === "m" ? 60 : 1) * 1000;
+  return milliseconds;
+}
+
+/**
+ * The milliseconds of a `--timeout` that sets a timer. Node fires a timer of many days at once, so
+ * this one is limited to a day.
+ *
+ * @throws SettingsError
+ */
+export function readTimeout(text: string): number {
+  const milliseconds = readDuration("--timeout", text);
+  if (milliseconds < 1000 || milliseconds > 24 * 3_600_000)
+    throw new SettingsError(`--timeout is "${text}"; it must be from 1s to 24h`);
+  return milliseconds;
 }

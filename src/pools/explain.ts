@@ -1,5 +1,6 @@
 import { stretchRule } from "../api/ceph-cluster/stretch.ts";
 import { shellWord, visible } from "../ceph/quote.ts";
+import { plural } from "../text.ts";
 import type { PoolLeftover } from "./leftovers.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
 import type { KeptRule, WhyRuleStays } from "./plan-rule.ts";
@@ -32,7 +33,7 @@ export function sayTrouble(
       const advice =
         "add some, reduce the number of copies or chunks, or choose a smaller failureDomain";
       return [
-        `${sayNeeds(pool, trouble)}, but there ${has === 1 ? "is" : "are"} ${has}: ${effect}`,
+        `${sayNeeds(pool, trouble)}, but there ${plural(has, "is", "are")} ${has}: ${effect}`,
         advice,
         ...remarks,
       ].join("; ");

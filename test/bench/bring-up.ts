@@ -46,7 +46,7 @@ export async function bringUp(configure: (config: CephConfig) => CephConfig): Pr
   await applyObjects({
     ...cluster,
     spec: { ...cluster.spec, cephConfig, monitoring: { metricsDisabled: true } },
-  } as typeof cluster);
+  });
   const ready = waitForReady(600).then(() => ({
     time: Date.now(),
     cpuSeconds: usage.cpuSeconds() - idle,

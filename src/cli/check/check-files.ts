@@ -1,6 +1,6 @@
 import type { Deployment } from "../../kube/index.ts";
 import type { SimResource } from "../../simkube/index.ts";
-import { saySome } from "../../text.ts";
+import { sayObjects } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
 import { toolboxFindings, valueFindings } from "./chart.ts";
 import { type Completeness, checkObject } from "./check-object.ts";
@@ -184,7 +184,7 @@ function gapsOf(object: Written, { form }: Unit): Unchecked[] {
   const [first] = paths;
   return first === undefined
     ? []
-    : gap(locate(object, first), `variables or encrypted values in ${saySome(paths)}`);
+    : gap(locate(object, first), `variables or encrypted values in ${sayObjects(paths)}`);
 }
 
 /** Without repetitions, which arise where several releases share values. */

@@ -208,6 +208,25 @@ describe("the check of an installation", () => {
     );
   });
 
+  test("calls those releases of Kubernetes tested that the README's badge names", async () => {
+    const badge = /Kubernetes-1\.(\d+)_to_1\.(\d+)-/.exec(readFileSync("README.md", "utf8"));
+    const oldest = Number(badge?.[1]);
+    const newest = Number(badge?.[2]);
+    const { observe } = await kubernetes();
+    const seen = await observe();
+    const resultOf = (minor: number) =>
+      checkInstallation({ ...seen, version: `v1.${minor}.2` }).find(
+        ({ name }) => name === "kubernetes",
+      )?.result;
+
+    expect([oldest - 1, oldest, newest, newest + 1].map(resultOf)).toEqual([
+      "failed",
+      "ok",
+      "ok",
+      "warning",
+    ]);
+  });
+
   test("warns of a newer ceph-csi-operator or driver until the operator is installed", async () => {
     const { store, observe, install } = await kubernetes();
     const images = [

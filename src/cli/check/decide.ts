@@ -6,17 +6,15 @@ import { isReady } from "../../daemons/pod/pods.ts";
 import { isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
 import {
   explainCsi,
+  firstKernelWith,
   isBefore,
+  kernelLacks,
+  kernelOf,
   nodesWithOldKernels,
 } from "../../kinds/ceph-cluster/for-commands.ts";
-import {
-  type CustomResourceDefinition,
-  type Deployment,
-  type Node,
-  namespaceOf,
-} from "../../kube/index.ts";
+import { type CustomResourceDefinition, type Deployment, namespaceOf } from "../../kube/index.ts";
 import { fieldsOf } from "../../simkube/index.ts";
-import { saySome } from "../../text.ts";
+import { sayObjects } from "../../text.ts";
 import { isJackdaw } from "../connect.ts";
 import { newerCsiWarning, newerRookWarning } from "../plan/newer-rook.ts";
 import { explainLackOfRoom, explainRoom, explainShortage } from "./explain-room.ts";
@@ -53,7 +51,7 @@ const failed = (message: string, command?: string): Verdict => ({
 const orOk = (problems: readonly Verdict[], message: string) =>
   problems.length > 0 ? problems : [ok(message)];
 const namesOf = (objects: readonly { readonly metadata: { readonly name?: string } }[]) =>
-  saySome(objects.flatMap(({ metadata }) => metadata.name ?? []));
+  sayObjects(objects.flatMap(({ metadata }) => metadata.name ?? []));
 
 class Unseen extends Error {}
 
@@ -110,14 +108,16 @@ function fences(seen: Installation): readonly Verdict[] {
   return need(seen.fences).map((message) => warning(message));
 }
 
+/** The releases of Kubernetes that the end-to-end tests run on; the README's badge names them. */
+const testedKubernetes = { oldest: "1.30", newest: "1.37" } as const;
+
 function kubernetes({ version }: Installation): readonly Verdict[] {
-  if (isBefore(version, 1, 30))
-    return [failed(`${version} is too old; update Kubernetes to 1.30 or later`)];
-  return [
-    isBefore(version, 1, 35)
-      ? ok(version)
-      : warning(`${version} is newer than the tested 1.30 to 1.34`),
-  ];
+  const { oldest, newest } = testedKubernetes;
+  if (isBefore(version, oldest))
+    return [failed(`${version} is too old; update Kubernetes to ${oldest} or later`)];
+  if (isBefore(newest, version))
+    return [warning(`${version} is newer than the tested ${oldest} to ${newest}`)];
+  return [ok(version)];
 }
 
 function rook({ operators }: Installation): readonly Verdict[] {
@@ -231,7 +231,7 @@ function droppedFields({ dropped }: Installation): Verdict[] {
   const { warnings, unseen } = dropped.value;
   return [
     ...warnings.map((message) => warning(message)),
-    ...(unseen.length > 0 ? [unknown(`you may not list ${saySome(unseen)}`)] : []),
+    ...(unseen.length > 0 ? [unknown(`you may not list ${sayObjects(unseen)}`)] : []),
   ];
 }
 
@@ -295,7 +295,7 @@ function rights(seen: Installation): readonly Verdict[] {
     `${seen.namespace === "rook-ceph" ? "" : `POD_NAMESPACE=${seen.namespace} `}jackdaw rights ${home} | kubectl apply -f -`;
   const problems = [...Map.groupBy(refused, ({ namespace }) => namespace)].map(
     ([namespace, some]) => {
-      const what = saySome(
+      const what = sayObjects(
         some.map(({ verb, resource, group }) => `${verb} ${resource}${group && `.${group}`}`),
       );
       const lack = `may not ${what}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
@@ -307,7 +307,7 @@ function rights(seen: Installation): readonly Verdict[] {
   );
   const lacking = [...Map.groupBy(accounts, (account) => account.replace(/\/.*/, ""))].map(
     ([home, some]) =>
-      failed(`Ceph's Pods lack the service accounts ${saySome(some)}`, giveRights(home)),
+      failed(`Ceph's Pods lack the service accounts ${sayObjects(some)}`, giveRights(home)),
   );
   return orOk(
     [...problems, ...lacking],
@@ -425,8 +425,6 @@ function snapshots({ hasSnapshotKinds, pods }: Installation): readonly Verdict[]
   ];
 }
 
-const kernelOf = (node: Node) => node.status?.nodeInfo?.kernelVersion;
-
 function kernels(seen: Installation): readonly Verdict[] {
   const linux = need(seen.nodes).filter(
     ({ status }) => status?.nodeInfo?.operatingSystem !== "windows",
@@ -436,20 +434,25 @@ function kernels(seen: Installation): readonly Verdict[] {
   const oldForKeys = hasNewKeys ? nodesWithOldKernels(linux) : [];
   const needs = [
     {
-      from: [5, 11],
+      feature: "msgr2",
       applies: specs.some(({ network }) => network.requiresMsgr2),
       say: failed,
       what: "mount volumes over msgr2",
     },
-    { from: [4, 17], applies: true, say: warning, what: "limit the size of CephFS volumes" },
+    {
+      feature: "cephfsQuotas",
+      applies: true,
+      say: warning,
+      what: "limit the size of CephFS volumes",
+    },
   ] as const;
-  const problems = needs.flatMap(({ from: [major, minor], applies, say, what }) => {
-    const old = applies ? linux.filter((node) => isBefore(kernelOf(node), major, minor)) : [];
+  const problems = needs.flatMap(({ feature, applies, say, what }) => {
+    const old = applies ? linux.filter((node) => kernelLacks(node, feature)) : [];
     return old.length === 0
       ? []
       : [
           say(
-            `${namesOf(old)} cannot ${what}, which needs Linux ${major}.${minor}; update the kernel`,
+            `${namesOf(old)} cannot ${what}, which needs Linux ${firstKernelWith[feature]}; update the kernel`,
           ),
         ];
   });
@@ -457,7 +460,7 @@ function kernels(seen: Installation): readonly Verdict[] {
     problems.unshift(failed(explainCsi({ type: "oldKernels", nodes: oldForKeys })));
   return orOk(
     problems,
-    saySome([...new Set(linux.flatMap((node) => kernelOf(node) ?? []))].sort()) ||
+    sayObjects([...new Set(linux.flatMap((node) => kernelOf(node) ?? []))].sort()) ||
       "no node reports its kernel",
   );
 }

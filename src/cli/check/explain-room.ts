@@ -1,5 +1,5 @@
 import type { Misfit } from "../../daemons/pod/pod-fit.ts";
-import { saySome } from "../../text.ts";
+import { counted, sayObjects } from "../../text.ts";
 import { linkTo } from "../printable.ts";
 import { saySize } from "../terminal.ts";
 import type { Room, Shortage } from "./room.ts";
@@ -11,7 +11,7 @@ const daemonsOf = {
 
 const seePage = "see docs/small-nodes.md";
 
-const sayCpus = (count: number) => `${count} CPU${count === 1 ? "" : "s"}`;
+const sayCpus = (count: number) => counted(count, "CPU");
 
 function sayMisfit(misfit: Misfit): string {
   if (misfit.type === "resources") return `too little ${misfit.resource}`;
@@ -34,7 +34,7 @@ export function explainLackOfRoom(size: keyof typeof daemonsOf, room: Room, smal
     `these request ${sayCpus(requests.cpu)} and ${saySize(requests.memory)}`,
     ...(misfits.length > 0
       ? [
-          `without room: ${saySome(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`,
+          `without room: ${sayObjects(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`,
         ]
       : []),
     small.isEnough

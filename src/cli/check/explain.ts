@@ -1,11 +1,10 @@
+import { counted } from "../../text.ts";
 import { printable } from "../printable.ts";
 import { type Screen, wrap } from "../terminal.ts";
 import type { FileFinding, FilesResult } from "./check-files.ts";
 import type { Check } from "./decide.ts";
 import type { Operator } from "./finding.ts";
 import type { Place } from "./written.ts";
-
-const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 const colors = {
   ok: "green",

@@ -1,5 +1,5 @@
 import { type CephFilesystem, dataPoolsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { saySome } from "../../text.ts";
+import { sayObjects } from "../../text.ts";
 import type { FieldFinding } from "./finding.ts";
 import { isUnknown } from "./unknown-values.ts";
 import type { Written } from "./written.ts";
@@ -41,7 +41,7 @@ export function classFindings(
     const field = `parameters.${key}`;
     const { text } = parameters.at(key);
     if (text === "" || names.includes(text) || [text, ...names].some(isUnknown)) return [];
-    const others = names.length === 0 ? "" : `; they have ${saySome([...new Set(names)])}`;
+    const others = names.length === 0 ? "" : `; they have ${sayObjects([...new Set(names)])}`;
     const message = `${field} is ${JSON.stringify(text)}, but these files have no such ${what}, so claims would stay Pending${others}`;
     return [{ severity: "warning", type: "reference", field, message }];
   };

@@ -1,4 +1,4 @@
-import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { readTimeout, SettingsError, type Switches, type Texts } from "../read-flags.ts";
 
 /** The options of `jackdaw demo`. */
 export interface DemoOptions {
@@ -35,9 +35,13 @@ export function readDemoOptions(given: DemoFlags): DemoOptions {
     operator,
     upgrade: yesOrNo(given, "upgrade", operator && nodes * osdsPerNode <= largestUpgrade),
     once: given.once,
-    timeoutMs:
-      whole(given, "timeout", Math.max(60, Math.ceil((nodes * osdsPerNode) / 2)), 1, 86_400) * 1000,
+    timeoutMs: timeoutOf(given, nodes * osdsPerNode),
   };
+}
+
+function timeoutOf({ timeout }: DemoFlags, osds: number): number {
+  if (timeout === undefined) return Math.max(60, Math.ceil(osds / 2)) * 1000;
+  return readTimeout(timeout);
 }
 
 function yesOrNo(given: DemoFlags, flag: Valued, usual: boolean): boolean {

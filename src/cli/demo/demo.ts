@@ -12,6 +12,7 @@ import {
   systemClock,
 } from "../../kube/index.ts";
 import { createRuntimeMetrics } from "../../runtime/index.ts";
+import { counted } from "../../text.ts";
 import { isSingleProgram, version } from "../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
 import { type DemoFlags, type DemoOptions, readDemoOptions } from "./demo-options.ts";
@@ -237,7 +238,7 @@ function introduction(
   { nodes, osdsPerNode, operator }: DemoOptions,
   { server, kubeconfig }: EmbeddedCluster,
 ): string {
-  const simulated = `A simulated Kubernetes of ${nodes} node${nodes === 1 ? "" : "s"} with ${osdsPerNode} disk${osdsPerNode === 1 ? "" : "s"} each runs at ${server.url}; its Ceph is simulated too`;
+  const simulated = `A simulated Kubernetes of ${counted(nodes, "node")} with ${counted(osdsPerNode, "disk")} each runs at ${server.url}; its Ceph is simulated too`;
   if (operator)
     return `${simulated}, but the operator is the real one.\n  export KUBECONFIG=${kubeconfig}\n`;
   return `${simulated}.

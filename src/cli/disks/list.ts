@@ -10,6 +10,7 @@ import {
   refusedIn,
   withLostOsds,
 } from "../../kinds/ceph-cluster/for-commands.ts";
+import { counted } from "../../text.ts";
 import { printable } from "../printable.ts";
 import type { SkippedDisk } from "../status/rook-skips.ts";
 import { type Screen, saySize, table } from "../terminal.ts";
@@ -153,7 +154,6 @@ export function unusedDisks({
 
 /** `6 OSDs on 3 nodes: 5 up, 1 down and out; 1 unused device` */
 export function summarizeDisks(used: readonly UsedDisk[], unused: readonly SkippedDisk[]): string {
-  const counted = (count: number, thing: string) => `${count} ${thing}${count === 1 ? "" : "s"}`;
   const nodes = new Set(used.flatMap(({ node }) => node ?? []));
   const states = [...Map.groupBy(used, ({ state }) => state.join(" and "))].sort(
     ([, a], [, b]) => b.length - a.length,

@@ -4,6 +4,7 @@ import { markOsdsOut, osdDump, osdTree, purgeOsd } from "../../ceph/commands/osd
 import { type Clock, Deployment, type Kube } from "../../kube/index.ts";
 import type { Permission, Refusal } from "../../reconcile/deletion/gate.ts";
 import { gateOsd, isWaitingForData } from "../../reconcile/deletion/gate-osd.ts";
+import { poll } from "../poll.ts";
 import type { RemovalOptions } from "./read-options.ts";
 
 /** Milliseconds between two questions to Ceph whether an OSD is safe to destroy. */
@@ -87,16 +88,22 @@ async function untilSafe(
     isForced,
     wayOut: "stop them first",
   };
-  for (;;) {
+  const mustWait = (answer: Permission | Refusal) =>
+    answer.state !== "permitted" && isWaitingForData(answer);
+  const look = async () => {
     const dump = await osdDump(ceph);
-    const permit = await gateOsd(
+    const answer = await gateOsd(
       { ceph, record: ({ message }) => say(message) },
       { ...evidence, dump, target: "id" },
     );
-    if (permit.state === "permitted" || !isWaitingForData(permit)) return permit;
-    say(
-      `osd.${osd.id} is not safe to destroy yet: Ceph has not copied all its data; asking again in ${againMs / 1000} s`,
-    );
-    await clock.sleep(againMs, signal);
-  }
+    if (mustWait(answer))
+      say(
+        `osd.${osd.id} is not safe to destroy yet: Ceph has not copied all its data; asking again in ${againMs / 1000} s`,
+      );
+    return answer;
+  };
+  const isDone = (answer: Permission | Refusal) => !mustWait(answer);
+  const permit = await poll(clock, { look, isDone, pauseMs: againMs, signal });
+  if (mustWait(permit)) signal?.throwIfAborted();
+  return permit;
 }

@@ -1,5 +1,5 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
-import { saySome } from "../../text.ts";
+import { counted, sayObjects } from "../../text.ts";
 import { printable } from "../printable.ts";
 import { type Screen, wrap } from "../terminal.ts";
 import type { FieldChange } from "./field-changes.ts";
@@ -55,7 +55,7 @@ export function summarizePlan(plan: Plan, { width, paint }: Screen): string {
   const jobs =
     plan.unknown.length > 0
       ? [
-          `It would wait for ${count(plan.unknown.length, "Job")}; what follows from the results is unknown`,
+          `It would wait for ${counted(plan.unknown.length, "Job")}; what follows from the results is unknown`,
         ]
       : [];
   const all: readonly Section[] = [
@@ -70,7 +70,7 @@ export function summarizePlan(plan: Plan, { width, paint }: Screen): string {
     [
       "In the end:",
       [
-        `${ready} of ${count(plan.statuses.length, "object")} would be Ready`,
+        `${ready} of ${counted(plan.statuses.length, "object")} would be Ready`,
         ...firstOf(notReady.map(statusLine)),
         ...jobs,
       ],
@@ -114,7 +114,7 @@ function headline(plan: Plan): string {
     ["start", plan.restarts.length - restarted, "new daemon"],
   ];
   const acts = amounts.flatMap(([verb, amount, noun]) =>
-    amount === 0 ? [] : `${verb} ${count(amount, noun)}`,
+    amount === 0 ? [] : `${verb} ${counted(amount, noun)}`,
   );
   return `The operator would ${new Intl.ListFormat("en").format(acts)}.`;
 }
@@ -135,15 +135,13 @@ const firstOf = (lines: readonly string[]): readonly string[] =>
     ? [...lines.slice(0, mostLines), `and ${lines.length - mostLines} more`]
     : lines;
 
-const count = (amount: number, noun: string) => `${amount} ${noun}${amount === 1 ? "" : "s"}`;
-
 const only = (verb: ObjectChange["what"], { objects }: Plan) =>
   objects.filter(({ what }) => what === verb);
 
 function deletionLines(plan: Plan): string[] {
   return [...Map.groupBy(only("delete", plan), ({ kind }) => kind)].map(
     ([kind, objects]) =>
-      `${kind} ${saySome(objects.map(({ namespace, name }) => `${namespace}/${name}`))}`,
+      `${kind} ${sayObjects(objects.map(({ namespace, name }) => `${namespace}/${name}`))}`,
   );
 }
 

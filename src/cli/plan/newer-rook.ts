@@ -3,7 +3,7 @@ import { listIfInstalled, unlessKubeError } from "../../api/if-installed.ts";
 import { loadCrds } from "../../kinds/index.ts";
 import type { Kind, KubeReader, Pod } from "../../kube/index.ts";
 import { inspectCustom, resourceOfDefinition, type SimResource } from "../../simkube/index.ts";
-import { saySome } from "../../text.ts";
+import { sayObjects } from "../../text.ts";
 
 /** The minor version of the newest Rook whose fields and objects the operator knows. */
 export const knownMinor = 21;
@@ -34,7 +34,7 @@ export function newerCsiWarning(pods: readonly Pod[], manifest: string): string 
         version.localeCompare(known.get(name) ?? version, "en", { numeric: true }) > 0,
     );
   if (newer.length === 0) return undefined;
-  const images = saySome([...new Set(newer.map(([image]) => image))].sort());
+  const images = sayObjects([...new Set(newer.map(([image]) => image))].sort());
   return `Pods run ${images}, newer than in the manifests of this release; do not apply manifests/csi*.yaml, and give --no-csi to jackdaw manifests`;
 }
 
@@ -79,7 +79,7 @@ export async function droppedFields(kube: KubeReader, namespace?: string): Promi
     });
     return [...Map.groupBy(dropped, ({ field }) => field)].map(
       ([field, holders]) =>
-        `Jackdaw's CRDs would drop ${field} of ${resource.kind} ${saySome(holders.map(({ name }) => name))}; remove the field first, or stay with Rook`,
+        `Jackdaw's CRDs would drop ${field} of ${resource.kind} ${sayObjects(holders.map(({ name }) => name))}; remove the field first, or stay with Rook`,
     );
   });
   const warnings = (await Promise.all(ofKinds)).flat();
@@ -89,7 +89,7 @@ export async function droppedFields(kube: KubeReader, namespace?: string): Promi
 /** What a plan says about the dropped fields. */
 export function droppedFieldWarnings({ warnings, unseen }: DroppedFields): readonly string[] {
   if (unseen.length === 0) return warnings;
-  const gap = `You lack the right to list some objects, so the plan has not looked at ${saySome(unseen, 5)}`;
+  const gap = `You lack the right to list some objects, so the plan has not looked at ${sayObjects(unseen, 5)}`;
   return [
     ...warnings,
     `${gap}; Jackdaw's CRDs may drop fields of theirs, so run jackdaw check as an administrator`,

@@ -20,7 +20,12 @@ import type { Survey } from "./decide.ts";
 import { explainRook } from "./explain.ts";
 import type { OnNode } from "./node-program.ts";
 import { passphraseIn, passphraseKey, type Site } from "./observe.ts";
-import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
+import {
+  RecoveryError,
+  type RecoveryOptions,
+  type RecoveryTools,
+  waitUntilClear,
+} from "./recovery.ts";
 import { pause } from "./write.ts";
 
 /**
@@ -79,7 +84,7 @@ export async function restoreClaims(
     kube,
     missing.filter(({ object }) => wanted.includes(object)),
   );
-  await awaitNo(clock, 120, async () => {
+  await waitUntilClear(clock, 120, async () => {
     for (const claim of claims.filter(({ spec }) => spec?.volumeName))
       if ((await kube.get(PersistentVolumeClaim, keyOf(claim)))?.status?.phase !== "Bound")
         return `claim ${claim.metadata.name} is not Bound; see its events. If PersistentVolume ${claim.spec?.volumeName} is Released, set it to Retain and remove spec.claimRef.uid; then run the command again`;

@@ -13,7 +13,12 @@ import { claimsIn, observeDeletedClaims } from "../deletions.ts";
 import { container } from "./node-program.ts";
 import type { Site } from "./observe.ts";
 import { hostnameLabel, type Place } from "./places.ts";
-import { awaitNo, type RecoveryOptions, type RecoveryTools, refusalFor } from "./recovery.ts";
+import {
+  type RecoveryOptions,
+  type RecoveryTools,
+  refusalFor,
+  waitUntilClear,
+} from "./recovery.ts";
 
 const dryRun = "jackdaw-dry-run";
 
@@ -149,8 +154,8 @@ export async function startPods(
   const own = () => kube.list(Pod, { namespace: context.namespace, labels: { app } });
   const podOf = (pods: readonly Pod[], place: string) =>
     pods.find(({ metadata }) => metadata.name === podName(app, place));
-  const awaitNoPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
-    awaitNo(clock, seconds, async () => {
+  const waitUntilClearPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
+    waitUntilClear(clock, seconds, async () => {
       const late = (await own()).filter(isLate);
       const name = places.find((place) => podOf(late, place.name) !== undefined)?.name;
       return (
@@ -158,7 +163,7 @@ export async function startPods(
       );
     });
   await removePods(tools, context.namespace, app);
-  await awaitNoPod(120, () => true, "of an earlier run has not ended; check its node");
+  await waitUntilClearPod(120, () => true, "of an earlier run has not ended; check its node");
   for (const place of places) {
     const create = (wanted = {}) => kube.create(Pod, podFor(site, app, place, wanted));
     // a quota or a policy may keep the class from this namespace
@@ -166,12 +171,12 @@ export async function startPods(
       isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error),
     );
   }
-  await awaitNoPod(
+  await waitUntilClearPod(
     60,
     ({ spec }) => spec?.nodeName === undefined,
     "finds no node; see its events, and bring back the node of its volume",
   );
-  await awaitNoPod(
+  await waitUntilClearPod(
     600,
     ({ status }) => status?.phase !== "Running" && status?.phase !== "Failed",
     `does not run; check that its node can pull ${image} and attach its volumes`,

@@ -6,6 +6,7 @@ import {
   type StoredKube,
 } from "../../kube/index.ts";
 import type { Backup } from "../backup/format.ts";
+import { poll } from "../poll.ts";
 import { SettingsError } from "../read-flags.ts";
 
 export type PodExec = ReturnType<typeof createPodExec>;
@@ -101,15 +102,16 @@ export function checking(tools: RecoveryTools, check: () => Promise<void>): Reco
  *
  * @throws RecoveryError with the last obstacle after `seconds`
  */
-export async function awaitNo(
+export async function waitUntilClear(
   clock: Clock,
   seconds: number,
   obstacle: () => Promise<string | undefined>,
 ): Promise<void> {
-  for (let waited = 0; ; waited += 0.5) {
-    const why = await obstacle();
-    if (why === undefined) return;
-    if (waited >= seconds) throw new RecoveryError(`after ${seconds} s, ${why}`);
-    await clock.sleep(500);
-  }
+  const why = await poll(clock, {
+    look: obstacle,
+    isDone: (found) => found === undefined,
+    pauseMs: 500,
+    timeoutMs: seconds * 1000,
+  });
+  if (why !== undefined) throw new RecoveryError(`after ${seconds} s, ${why}`);
 }

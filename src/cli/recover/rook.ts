@@ -41,7 +41,7 @@ import { newName, type Survey } from "./decide.ts";
 import type { MonStore, OnNode } from "./node-program.ts";
 import { type Site, survey } from "./observe.ts";
 import { daemonsIn, operatorNamespaceOf } from "./operator.ts";
-import { awaitNo, RecoveryError, type RecoveryTools, type Rook } from "./recovery.ts";
+import { RecoveryError, type RecoveryTools, type Rook, waitUntilClear } from "./recovery.ts";
 import { isStoppedByCommand, runs, scale, writeEndpoints } from "./write.ts";
 
 /**
@@ -91,7 +91,7 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
       stoppedAt = versionOf(
         now === undefined || now.spec?.replicas === 0 ? now : await scale(kube, now, 0),
       );
-      await awaitNo(clock, 120, async () => {
+      await waitUntilClear(clock, 120, async () => {
         await this.requireStopped();
         const left = (await pods()).find(runs);
         return (
@@ -180,7 +180,7 @@ export async function startMon(
     hostAccess: { privileged: true },
   };
   await kube.apply(Deployment, monDeployment(ofMon, mon, { image, label: "" }), { fieldManager });
-  await awaitNo(clock, 300, async () => {
+  await waitUntilClear(clock, 300, async () => {
     const pods = await kube.list(Pod, {
       namespace,
       labels: { ...appLabels(apps.mon, namespace), mon: mon.id },

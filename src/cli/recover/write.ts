@@ -39,7 +39,12 @@ import {
 import { backupKey, explainRecovery } from "../../reconcile/cluster/recovery.ts";
 import type { StoredKeys } from "./node-program.ts";
 import type { Site } from "./observe.ts";
-import { awaitNo, RecoveryError, type RecoveryOptions, type RecoveryTools } from "./recovery.ts";
+import {
+  RecoveryError,
+  type RecoveryOptions,
+  type RecoveryTools,
+  waitUntilClear,
+} from "./recovery.ts";
 
 /**
  * Makes the operator leave the namespace's cluster alone. Returns the ConfigMap that does so, also
@@ -67,7 +72,7 @@ export function awaitOperator(
   { namespace, clusterName }: BuildContext,
   sign: Stored<ConfigMap>,
 ): Promise<void> {
-  return awaitNo(clock, 180, async () => {
+  return waitUntilClear(clock, 180, async () => {
     const cluster = await kube.get(CephCluster, { namespace, name: clusterName });
     if (cluster?.status?.message === explainRecovery(sign)) return undefined;
     return `the status of CephCluster ${clusterName} does not show the recovery; check that the operator runs, in the version of this command`;
@@ -123,7 +128,7 @@ export async function stopDaemons(
   ))
     if ((metadata.ownerReferences ?? []).length === 0)
       await kube.delete(Pod, { namespace, name: metadata.name });
-  await awaitNo(clock, 300, async () => {
+  await waitUntilClear(clock, 300, async () => {
     const left = (await kube.list(Pod, selection)).find((pod) => mustStop(pod) && runs(pod));
     return (
       left &&

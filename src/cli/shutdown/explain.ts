@@ -1,9 +1,9 @@
 import { nfsApp } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { sayHelp } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import type { KubeObject, PersistentVolume } from "../../kube/index.ts";
+import { counted, plural, sayObjects } from "../../text.ts";
 import { operatorName } from "../connect.ts";
 import { explainDeletedClaims } from "../deletions.ts";
 import { newLacks, type Plan, shutdownTaint, type Use, type User } from "./decide.ts";
@@ -13,14 +13,12 @@ import type { Client } from "./observe-clients.ts";
 
 const pathOf = ({ metadata: { namespace, name } }: KubeObject) =>
   namespace === undefined ? `${name}` : `${namespace}/${name}`;
-const count = ({ length }: readonly unknown[], noun: string) =>
-  `${length} ${noun}${length === 1 ? "" : "s"}`;
 const claimOf = (volume: PersistentVolume) =>
   pathOf({ ...volume, metadata: volume.spec?.claimRef ?? volume.metadata });
 
 /** `Pod a/b`, `nodes a and b`. */
 export function sayAll(noun: string, objects: readonly KubeObject[]): string {
-  return `${noun}${objects.length === 1 ? "" : "s"} ${sayObjects(objects.map(pathOf).sort())}`;
+  return `${plural(objects.length, noun)} ${sayObjects(objects.map(pathOf).sort())}`;
 }
 
 const ofLacks: Readonly<Record<string, string>> = { mgr: "an active mgr", pgs: "active PGs" };
@@ -47,7 +45,7 @@ export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string
         ]),
     ...(plan.leaving.length === 0
       ? []
-      : [`evict ${count(plan.leaving, "Pod")} with volumes of Ceph:`]),
+      : [`evict ${counted(plan.leaving.length, "Pod")} with volumes of Ceph:`]),
   ];
   const lost = nodes.filter((node) => !isNodeReady(node));
   const notes = [

@@ -10,7 +10,7 @@ import {
 import type { Io } from "../command.ts";
 import { type Connection, withKubernetes } from "../connect.ts";
 import { printable } from "../printable.ts";
-import { readDuration, SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { readTimeout, type Switches, type Texts } from "../read-flags.ts";
 import { confirmationFor } from "../terminal.ts";
 import { shutDown } from "./shutdown.ts";
 import { start } from "./start.ts";
@@ -27,7 +27,7 @@ export async function runShutdown(
   flags: Common & Switches<"ignore-budgets" | "dry-run" | "yes">,
   io: Streams,
 ): Promise<number> {
-  const timeoutMs = timeoutOf(flags.timeout ?? "5m");
+  const timeoutMs = readTimeout(flags.timeout ?? "5m");
   const options = {
     timeoutMs,
     isForced: flags.force,
@@ -45,18 +45,10 @@ export async function runShutdown(
  * KubeError
  */
 export async function runStart(flags: Common, io: Streams): Promise<number> {
-  const options = { timeoutMs: timeoutOf(flags.timeout ?? "30m"), isForced: flags.force };
+  const options = { timeoutMs: readTimeout(flags.timeout ?? "30m"), isForced: flags.force };
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-start" }, (connection) =>
     start(toolsOf(connection, io), options),
   );
-}
-
-function timeoutOf(text: string): number {
-  const ms = readDuration("--timeout", text);
-  // a longer timer would fire at once
-  if (ms === 0 || ms > 24 * 3_600_000)
-    throw new SettingsError(`--timeout is "${text}"; it must be from 1s to 24h`);
-  return ms;
 }
 
 function toolsOf({ kube, connector, clock }: Connection, { print }: Streams): Tools {

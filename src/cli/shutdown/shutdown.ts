@@ -12,6 +12,7 @@ import {
   Pod,
   type Stored,
 } from "../../kube/index.ts";
+import { poll } from "../poll.ts";
 import { SettingsError } from "../read-flags.ts";
 import {
   decideShutdown,
@@ -267,10 +268,13 @@ async function unconfirmed(tools: Tools, until: number): Promise<Home[]> {
     clusters.some(({ status }) =>
       status?.conditions?.some(({ reason }) => reason === "NotReconciled"),
     );
-  for (; ; await clock.sleep(1000)) {
-    const homes = ((await unlessKubeError(observeHomes(tools))) ?? []).filter(
-      (home) => !isConfirmed(home),
-    );
-    if (homes.length === 0 || clock.now() >= until) return homes;
-  }
+  return poll(clock, {
+    look: async () => {
+      const homes = (await unlessKubeError(observeHomes(tools))) ?? [];
+      return homes.filter((home) => !isConfirmed(home));
+    },
+    isDone: (homes) => homes.length === 0,
+    pauseMs: 1000,
+    timeoutMs: until - clock.now(),
+  });
 }

@@ -7,6 +7,7 @@ import {
   type Stored,
   type StoredKube,
 } from "../../kube/index.ts";
+import { poll } from "../poll.ts";
 
 /** The clients of both commands, and their user. */
 export interface Tools {
@@ -33,24 +34,22 @@ export async function repeat(
   timeoutMs: number,
   round: () => Promise<readonly string[]>,
 ): Promise<boolean> {
-  const time = { isUp: false, cancel: () => {} };
-  const timeUp = new Promise<false>((resolve) => {
-    time.cancel = clock.after(timeoutMs, () => {
-      time.isUp = true;
-      resolve(false);
-    });
+  const timeUp = new AbortController();
+  const unfinished = Promise.withResolvers<false>();
+  const cancelTimer = clock.after(timeoutMs, () => {
+    timeUp.abort();
+    unfinished.resolve(false);
   });
-  const rounds = async (): Promise<boolean> => {
-    for (let said: readonly string[] = []; !time.isUp; await clock.sleep(pauseMs)) {
-      const waits = await round().catch(waitsAfter);
-      if (waits.length === 0) return true;
-      if (!time.isUp && waits.join() !== said.join())
-        for (const wait of waits) say(`Waiting: ${wait}`);
-      said = waits;
-    }
-    return false;
+  let said: readonly string[] = [];
+  const look = async (): Promise<boolean> => {
+    const waits = await round().catch(waitsAfter);
+    const isNews = waits.join() !== said.join();
+    if (isNews && !timeUp.signal.aborted) for (const wait of waits) say(`Waiting: ${wait}`);
+    said = waits;
+    return waits.length === 0;
   };
-  return Promise.race([rounds(), timeUp]).finally(time.cancel);
+  const rounds = poll(clock, { look, isDone: (isOver) => isOver, pauseMs, signal: timeUp.signal });
+  return Promise.race([rounds, unfinished.promise]).finally(cancelTimer);
 }
 
 function waitsAfter(error: unknown): string[] {

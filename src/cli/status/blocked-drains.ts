@@ -3,7 +3,6 @@
 
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { selects } from "../../daemons/pod/label-selector.ts";
 import { boundTo, hasEnded, isReady, readySince } from "../../daemons/pod/pods.ts";
@@ -23,6 +22,7 @@ import {
   PodDisruptionBudget,
   type Stored,
 } from "../../kube/index.ts";
+import { sayAre, sayObjects } from "../../text.ts";
 import type { CephAnswer } from "./ask-ceph.ts";
 import { type Look, read } from "./look.ts";
 import type { Problem } from "./problems.ts";
@@ -134,10 +134,7 @@ export function drainProblems(
       const names = missing.map(
         (pod) => `${typeOf(pod)}${typeOf(pod) === "osd" ? "." : " "}${idOf(pod)}`,
       );
-      const why =
-        names.length === 0
-          ? ""
-          : ` while ${sayObjects(names)} ${names.length === 1 ? "is" : "are"} not ready`;
+      const why = names.length === 0 ? "" : ` while ${sayAre(names)} not ready`;
       return {
         severity: "warning",
         code: "DrainBlocked",

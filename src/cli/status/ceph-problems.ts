@@ -8,13 +8,13 @@ import type { OsdUse } from "../../ceph/commands/osd.ts";
 import { visible } from "../../ceph/quote.ts";
 import { parseStamp } from "../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo, timeOf } from "../../daemons/pod/pods.ts";
 import { apps, osdOfDeployment } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Deployment } from "../../kube/index.ts";
 import { explainFault } from "../../reconcile/health/explain.ts";
 import { type Fault, healthFaults } from "../../reconcile/health/faults.ts";
+import { counted, sayAre, sayObjects } from "../../text.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "./claims.ts";
 import { isMissed } from "./complaints.ts";
 import { helpWithMisfit, misfitOf, unscaledProblems } from "./crush-misfits.ts";
@@ -207,9 +207,6 @@ function unfoundFirst(problems: Problem[]): Problem[] {
 }
 
 const osdWithId = (id: number): Mentioned => ({ type: "osd", id: String(id) });
-const formatAre = (daemons: readonly Mentioned[]) =>
-  `${sayObjects(daemons.map(nameOf))} ${daemons.length === 1 ? "is" : "are"}`;
-
 function runs(around: Surroundings, daemon: Mentioned): boolean {
   const deployment = deploymentOf(around, daemon);
   return deployment !== undefined && !isUnready(deployment);
@@ -247,7 +244,7 @@ function keptDown(seen: Observed, around: Surroundings): Problem[] {
     {
       severity: "fault",
       code: "OSDsKeptDown",
-      summary: `${formatAre(osds)} kept down by the flag noup`,
+      summary: `${sayAre(osds.map(nameOf))} kept down by the flag noup`,
       evidence: formatPlaces(around, osds),
       help: helpOf([unsetFlags(named, text, ["noup"]), offer(text, ...own)]),
       explains: ["osd", "flags"],
@@ -309,9 +306,7 @@ function lostInCeph(
   ].filter(({ count }) => count > 0);
   if (lost.length === 0) return [];
   const types = lost.map(({ type }) => type);
-  const which = lost
-    .map(({ count, noun }) => `${count} ${noun}${count === 1 ? "" : "s"}`)
-    .join(" and ");
+  const which = lost.map(({ count, noun }) => counted(count, noun)).join(" and ");
   const mons = ready(apps.mon).map(({ metadata }) => ({
     type: "mon",
     id: metadata.labels?.["ceph_daemon_id"] ?? "",
@@ -362,7 +357,7 @@ function unlistedProblems(seen: Observed, around: Surroundings, { mgrmap }: Ceph
     isMissed(seen.ceph, around.fsMap ?? seen.applications.fsMap, type, id),
   );
   const lacking = [
-    ...(mgrs > 0 ? [{ type: "mgr", which: mgrs === 1 ? "1 mgr" : `${mgrs} mgrs` }] : []),
+    ...(mgrs > 0 ? [{ type: "mgr", which: counted(mgrs, "mgr") }] : []),
     ...(mdss.length > 0 ? [{ type: "mds", which: sayObjects(mdss.map(nameOf)) }] : []),
   ];
   return lacking.map(({ type, which }) => ({
@@ -512,7 +507,7 @@ function explainInactivity(
       ({ up, state }) => up === 1 && state.some((each) => each.endsWith("full")),
     );
     const which =
-      full.length === 0 ? "their OSDs are" : formatAre(full.map(({ osd }) => osdWithId(osd)));
+      full.length === 0 ? "their OSDs are" : sayAre(full.map(({ osd }) => nameOf(osdWithId(osd))));
     return {
       detail: `they serve again once Ceph has made min_size copies, but ${which} too full to take them`,
       help: [filling],

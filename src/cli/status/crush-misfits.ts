@@ -7,11 +7,11 @@ import { autoscaledPools, type PoolDetail, poolDetails } from "../../ceph/comman
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { visible } from "../../ceph/quote.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { copiesEachOf, countDomains, isPlain, placesOf } from "../../pools/crush-places.ts";
 import { missingInCrush, ruleOf } from "../../pools/crush-rules.ts";
 import { sayObstacle, sayTrouble } from "../../pools/explain.ts";
 import type { HealthFacts } from "../../reconcile/health/observe.ts";
+import { sayObjects } from "../../text.ts";
 import type { CheckFacts } from "./health-checks/observe.ts";
 import type { Problem } from "./problems.ts";
 

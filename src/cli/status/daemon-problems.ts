@@ -8,7 +8,7 @@ import { daemonTrouble } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { lastWords, remedyFor, tellingLines } from "../../daemons/diagnosis/last-words.ts";
 import { nodeTrouble } from "../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
-import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { adviceOf, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { mayBeKilled } from "../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../daemons/labels.ts";
@@ -24,6 +24,7 @@ import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment, Node, Stored } from "../../kube/index.ts";
 import { recoveryWords } from "../../reconcile/cluster/recovery.ts";
 import { shutdownWords } from "../../reconcile/cluster/shutdown.ts";
+import { plural, sayAre, sayObjects } from "../../text.ts";
 import { operatorName } from "../connect.ts";
 import { isStoppedByCommand } from "../recover/write.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
@@ -112,8 +113,6 @@ function withComplaint(trouble: Trouble, words: string | undefined): Trouble {
 
 const isOnLostNode = ({ node }: Away) => node !== undefined && nodeTrouble(node) !== undefined;
 const typesOf = (daemons: readonly Away[]) => [...new Set(daemons.map(({ type }) => type.type))];
-const formatAre = (names: readonly string[]) =>
-  `${sayObjects(names)} ${names.length === 1 ? "is" : "are"}`;
 
 /** `jackdaw recover` stops daemons, and the operator then reports nothing. */
 export function recoveryProblems(seen: Observed): Problem[] {
@@ -172,12 +171,12 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
     {
       severity: harm.severity,
       code: "NodeNotReady",
-      summary: `${names.length === 1 ? "Node" : "Nodes"} ${formatAre(names)} not ready`,
+      summary: `${plural(names.length, "Node")} ${sayAre(names)} not ready`,
       detail: first.detail,
       since: first.since,
       help: adviceOf(first),
       fallback: advise("for details", command`kubectl describe node ${names[0]}`),
-      effects: daemons.length === 0 ? [] : [`${formatAre(daemons.map(({ name }) => name))} down`],
+      effects: daemons.length === 0 ? [] : [`${sayAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
       explains: [
         ...typesOf(daemons),
@@ -421,7 +420,7 @@ export function startingProblems(seen: Observed, away: readonly Away[]): Problem
     (group): Problem[] => {
       const [first] = group;
       if (first === undefined) return [];
-      const are = formatAre(group.map(({ name }) => name));
+      const are = sayAre(group.map(({ name }) => name));
       const types = typesOf(group);
       const common = { code: "DaemonStarting", explains: types, follows: types };
       if (!isLate(first))
@@ -475,7 +474,7 @@ export function outProblems(seen: Observed): Problem[] {
       // with Rook, that is how a user empties an OSD before its removal
       severity: isRook(seen) ? "warning" : "fault",
       code: "OSDsOut",
-      summary: `${formatAre(ids.map((id) => `osd.${id}`))} up but out`,
+      summary: `${sayAre(ids.map((id) => `osd.${id}`))} up but out`,
       help: [
         advise(
           "unless that is to empty a disk, let Ceph use it again",

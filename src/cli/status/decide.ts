@@ -2,12 +2,12 @@ import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.t
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { classesOf, hasRegistered } from "../../csi/observe/drivers.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { sayLabel } from "../../daemons/image/daemon-images.ts";
 import { cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
+import { sayObjects } from "../../text.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
 import { applicationProblems, ownClassProblems } from "./applications/problems.ts";
 import { snapshotProblems } from "./applications/snapshot-problems.ts";

@@ -3,7 +3,6 @@
 
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../kinds/index.ts";
@@ -15,6 +14,7 @@ import {
   PersistentVolumeClaim,
   type Stored,
 } from "../../kube/index.ts";
+import { sayObjects } from "../../text.ts";
 import {
   claimsIn,
   explainDeletedClaims,

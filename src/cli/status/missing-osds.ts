@@ -4,12 +4,13 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { podTroubleOf } from "../../daemons/diagnosis/pod-trouble.ts";
-import { sayObjects, sayShortly } from "../../daemons/diagnosis/trouble.ts";
+import { sayShortly } from "../../daemons/diagnosis/trouble.ts";
 import { labelled, named } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
 import { apps, osdOfDeployment, prepareFields } from "../../kinds/ceph-cluster/for-commands.ts";
 import { type Deployment, type Node, Pod, type Stored } from "../../kube/index.ts";
+import { counted, sayObjects } from "../../text.ts";
 import type { CephAnswer } from "./ask-ceph.ts";
 import { misfitOf } from "./crush-misfits.ts";
 import { type Look, read } from "./look.ts";
@@ -270,7 +271,7 @@ export function missingOsdProblems({
   const has =
     count === 0
       ? "no OSD"
-      : `only ${count} ${count === 1 ? "OSD" : "OSDs"}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
+      : `only ${counted(count, "OSD")}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
   const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
   const ofUnborn =
     "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";

@@ -1,7 +1,7 @@
 // The disasters in which the mons have one cause in common, which no single Pod shows.
 
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { adviceOf, sayObjects, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { adviceOf, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { addressArgument, isMonDeployment } from "../../daemons/known-mons.ts";
 import { labelled, withHostname } from "../../daemons/lookups.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
@@ -11,6 +11,7 @@ import {
   nodeAddresses,
   storeAnswerOf,
 } from "../../kinds/ceph-cluster/for-commands.ts";
+import { sayObjects } from "../../text.ts";
 import type { Observed } from "./observe.ts";
 import { isRook } from "./operator.ts";
 import type { Problem } from "./problems.ts";

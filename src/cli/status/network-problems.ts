@@ -6,10 +6,10 @@ import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../daemons/diagnosis/last-words.ts";
 import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { addressArgument, clusterIpOf, isMonDeployment } from "../../daemons/known-mons.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
+import { plural, sayAre, sayObjects } from "../../text.ts";
 import type { CephAnswer } from "./ask-ceph.ts";
 import { helpWithClocks } from "./health-checks/mon-rows.ts";
 import { isUnready, type Observed } from "./observe.ts";
@@ -133,7 +133,7 @@ function ofStates(seen: Observed): Verdict | undefined {
   }
   for (const [state, [what, help]] of Object.entries(ofState)) {
     const names = network.mons.flatMap((mon) => (mon.state === state ? mon.name : []));
-    const summary = `${sayObjects(names)} ${names.length === 1 ? "is" : "are"} ${state}, and ${names.length === 1 ? "gets" : "get"} ${what}`;
+    const summary = `${sayAre(names)} ${state}, and ${plural(names.length, "gets", "get")} ${what}`;
     if (names.length > 0) return { code: "MonsCutOff", summary, help: [advise(help)] };
   }
   if (ceph.type === "answered") {

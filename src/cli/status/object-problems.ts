@@ -4,11 +4,11 @@ import type { CephObjectStore } from "../../api/ceph-object-store/ceph-object-st
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../daemons/diagnosis/last-words.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { explainFault, formatFault } from "../../reconcile/health/explain.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../reconcile/health/spare-daemons.ts";
 import { warningMark } from "../../reconcile/status/verdict.ts";
+import { plural, sayObjects } from "../../text.ts";
 import { pathOf } from "./applications/waits.ts";
 import { faultsOf } from "./ceph-problems.ts";
 import { claimsOfObject } from "./claims.ts";
@@ -158,7 +158,7 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       ],
       evidence,
       code: reason,
-      summary: `${formatTitles(objects)} ${objects.length === 1 ? "is" : "are"} ${predicate}${reason === "" ? "" : ` (${reason})`}`,
+      summary: `${formatTitles(objects)} ${plural(objects.length, "is", "are")} ${predicate}${reason === "" ? "" : ` (${reason})`}`,
       detail: [isOutdated ? "" : message, remedy.detail].filter(Boolean).join("; "),
       since: first.since,
       claims: group.flatMap((each) => affectedBy(seen, each, affectsData)),

@@ -7,7 +7,7 @@ import { hasFlag } from "../../ceph/commands/pool.ts";
 import { visible } from "../../ceph/quote.ts";
 import { parseStamp } from "../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { sayObjects } from "../../text.ts";
 import { helpWithMisfit, misfitOf } from "./crush-misfits.ts";
 import { formatLines, poolOf, type Surroundings } from "./health-checks/places.ts";
 import { addDomains } from "./health-checks/pool-rows.ts";

@@ -8,6 +8,7 @@ import {
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
 import { chooseNamespace, withKubernetes } from "../connect.ts";
+import { poll } from "../poll.ts";
 import { formatJson, printable } from "../printable.ts";
 import { readDuration, SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { screenOf } from "../terminal.ts";
@@ -99,26 +100,24 @@ function waitMsOf({ wait, timeout }: StatusFlags): number | undefined {
  * @throws KubeError if the last look has failed, or one fails for good
  */
 export async function follow({ look, clock, show, stop, waitMs }: Following): Promise<Status> {
-  const deadline = clock.now() + (waitMs ?? Infinity);
-  for (;;) {
-    const began = clock.now();
-    const result = await look().catch((error: unknown) => {
-      if (isKubeError(error) && error.transient) return error;
-      throw error;
-    });
-    show(result);
-    const isDone =
-      waitMs !== undefined && !(result instanceof Error) && awaitedIn(result) === undefined;
-    const left = deadline - clock.now();
+  const result = await poll(clock, {
+    look: async () => {
+      const seen = await look().catch((error: unknown) => {
+        if (isKubeError(error) && error.transient) return error;
+        throw error;
+      });
+      show(seen);
+      return seen;
+    },
+    isDone: (seen) =>
+      waitMs !== undefined && !(seen instanceof Error) && awaitedIn(seen) === undefined,
     // a large cluster gets as much rest as a look takes
-    if (!isDone && left > 0)
-      await clock
-        .sleep(Math.min(left, Math.max(pauseMs, clock.now() - began)), stop)
-        .catch(() => {});
-    if (!isDone && left > 0 && !stop.aborted) continue;
-    if (result instanceof Error) throw result;
-    return result;
-  }
+    pauseMs: (lookMs) => Math.max(pauseMs, lookMs),
+    timeoutMs: waitMs,
+    signal: stop,
+  });
+  if (result instanceof Error) throw result;
+  return result;
 }
 
 const redraws = ({ output }: StatusFlags, { stdout, env }: Io) =>

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { plural, sayObjects } from "../../text.ts";
 import { printable } from "../printable.ts";
 import { type Screen, saySize, wrap } from "../terminal.ts";
 import type { Link } from "./applications/links.ts";
@@ -326,7 +326,7 @@ function formatGroups(
   { total, clean, inactive }: NonNullable<Status["placementGroups"]>,
   { paint }: Page,
 ): string {
-  const all = `${formatCount(total)} placement ${total === 1 ? "group" : "groups"}`;
+  const all = `${formatCount(total)} placement ${plural(total, "group")}`;
   if (clean === total) return `${all}, ${total === 1 ? "" : "all "}active and clean`;
   const parts = [
     [inactive, "inactive", "red"],
@@ -359,7 +359,7 @@ function formatDrivers({ drivers }: Status, { paint }: Page): string {
     const type = name.split(".").at(-4) ?? name;
     return isMissing
       ? paint("red", `${type} missing`)
-      : `${type} on ${formatCount(nodes)} ${nodes === 1 ? "node" : "nodes"}`;
+      : `${type} on ${formatCount(nodes)} ${plural(nodes, "node")}`;
   });
   return each.join(", ") || "none";
 }

@@ -4,13 +4,13 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { parseDuration } from "../../api/shared/duration.ts";
 import { advise, command } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { appOf, cephVersionLabel, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { withHostname } from "../../daemons/lookups.ts";
 import { boundTo, timeOf } from "../../daemons/pod/pods.ts";
 import { untoleratedTaint } from "../../daemons/pod/schedulable-nodes.ts";
 import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Deployment, Node, Pod, Stored } from "../../kube/index.ts";
+import { sayObjects } from "../../text.ts";
 import type { Look } from "./look.ts";
 import { rooksLastOmission } from "./observe-logs.ts";
 import { operatorLog } from "./operator.ts";

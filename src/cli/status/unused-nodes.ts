@@ -4,10 +4,11 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { nodeRefusal } from "../../daemons/diagnosis/node-refusal.ts";
-import { adviceOf, sayObjects, sayShortly } from "../../daemons/diagnosis/trouble.ts";
+import { adviceOf, sayShortly } from "../../daemons/diagnosis/trouble.ts";
 import { schedulingOf } from "../../daemons/pod/placement.ts";
 import { hostnameOf, untoleratedTaint } from "../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Stored } from "../../kube/index.ts";
+import { sayObjects } from "../../text.ts";
 import { readSkip } from "./rook-skips.ts";
 
 /**

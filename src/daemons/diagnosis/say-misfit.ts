@@ -1,6 +1,7 @@
+import { sayObjects } from "../../text.ts";
 import type { Misfit } from "../pod/pod-fit.ts";
 import type { SettingFields } from "./setting-fields.ts";
-import { sayObjects, type Trouble } from "./trouble.ts";
+import { type Trouble } from "./trouble.ts";
 
 /** The parts of a placement in a spec. */
 export type PlacementRule =

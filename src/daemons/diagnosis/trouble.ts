@@ -1,3 +1,4 @@
+import { sayObjects } from "../../text.ts";
 import { timeOfDay } from "../pod/pods.ts";
 import { type Advice, advise, type Help, sayHelp } from "./advice.ts";
 
@@ -67,14 +68,6 @@ export function sayTroubles(troubled: readonly Troubled[], now: number, most = 3
   return sentences.length <= most
     ? sentences
     : [...sentences.slice(0, most), `and ${sentences.length - most} more`];
-}
-
-/** `a`, `a and b`, `a, b and c`, `a, b, c and 7 more`. */
-export function sayObjects(objects: readonly string[]): string {
-  if (objects.length <= 1) return objects.join("");
-  const named = objects.length > 4 ? objects.slice(0, 3) : objects.slice(0, -1);
-  const last = objects.length > 4 ? `${objects.length - 3} more` : (objects.at(-1) ?? "");
-  return `${named.join(", ")} and ${last}`;
 }
 
 /** The time of day; with the date if it is more than 24 hours ago. */

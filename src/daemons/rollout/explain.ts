@@ -1,5 +1,5 @@
 import { formatCephVersion } from "../../ceph/ceph-version.ts";
-import { saySome } from "../../text.ts";
+import { counted, sayAre } from "../../text.ts";
 import { sayUnfitNodes } from "../diagnosis/say-misfit.ts";
 import { sayLabel } from "../image/daemon-images.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
@@ -45,7 +45,7 @@ export function sayBehind(reason: BehindReason): string {
     case "stillRuns": {
       const version =
         reason.version === undefined ? "" : sayLabel(formatCephVersion(reason.version));
-      return `Ceph reports ${reason.daemons} ${reason.daemons === 1 ? "daemon" : "daemons"} still running ${version}`;
+      return `Ceph reports ${counted(reason.daemons, "daemon")} still running ${version}`;
     }
   }
 }
@@ -58,5 +58,5 @@ export function sayProgress({ done, of, label }: Progress): string {
 /** `osd.3, osd.4 and 5 more are being changed`; empty if no daemon is. */
 export function sayMoving({ moving }: { readonly moving: readonly string[] }): string {
   if (moving.length === 0) return "";
-  return `${saySome(moving)} ${moving.length === 1 ? "is" : "are"} being changed`;
+  return `${sayAre(moving)} being changed`;
 }

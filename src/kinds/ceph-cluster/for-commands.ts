@@ -12,7 +12,14 @@ export { explainOsdExit } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
 export { closedNodes } from "./pass/closure.ts";
 export { apps } from "./pass/names.ts";
-export { isBefore, nodesWithOldKernels } from "./pass/old-kernels.ts";
+export {
+  firstKernelWith,
+  isBefore,
+  type KernelFeature,
+  kernelLacks,
+  kernelOf,
+  nodesWithOldKernels,
+} from "./pass/old-kernels.ts";
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";

@@ -1,7 +1,7 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { visible } from "../../ceph/quote.ts";
 import { type Advice, advise, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { plural, sayObjects } from "../../text.ts";
 import type { Fault } from "./faults.ts";
 
 /** A fault in words. */
@@ -19,9 +19,9 @@ const helpToEvenOut: Readonly<Advice> = advise(
 
 /** Explains a fault of this cluster. */
 export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): FaultWords {
-  const pools = `${fault.pools.length === 1 ? "pool" : "pools"} ${sayObjects(fault.pools.map(visible))}`;
+  const pools = `${plural(fault.pools.length, "pool")} ${sayObjects(fault.pools.map(visible))}`;
   const osds = sayObjects(fault.osds.map((id) => `osd.${id}`));
-  const are = `${osds} ${fault.osds.length === 1 ? "is" : "are"}`;
+  const are = `${osds} ${plural(fault.osds.length, "is", "are")}`;
   const bringBack = [advise(`bring back ${osds}`, command`ceph osd tree down`)];
   switch (fault.code) {
     case "paused":
@@ -47,7 +47,7 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
       };
     case "quotaReached":
       return {
-        what: `Clients cannot write to ${pools}: ${fault.pools.length === 1 ? "it is full by its quota" : "they are full by their quotas"}`,
+        what: `Clients cannot write to ${pools}: ${plural(fault.pools.length, "it is full by its quota", "they are full by their quotas")}`,
         help: [
           advise(
             "raise quotas in the spec, or delete data; see the usage",

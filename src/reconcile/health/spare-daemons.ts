@@ -1,8 +1,8 @@
 // Daemons that an object can do without: their loss is a warning, and does not take Ready away.
 
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
 import { hasOnlyNewPods } from "../../daemons/pod/pods.ts";
 import type { Deployment } from "../../kube/index.ts";
+import { sayObjects } from "../../text.ts";
 
 /** Whether the Deployment asks for a Pod, and has none of an earlier template. */
 export function hasWantedPod(deployment: Deployment | undefined): deployment is Deployment {

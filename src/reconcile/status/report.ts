@@ -1,6 +1,6 @@
 import { isSameJson, type NamespacedObject } from "../../kube/index.ts";
 import { type ConditionUpdate, patchStatus, setCondition } from "../../runtime/index.ts";
-import { saySome } from "../../text.ts";
+import { sayObjects } from "../../text.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
 import { done } from "../pass/outcome.ts";
@@ -52,7 +52,7 @@ export async function report<T extends ManagedObject, Own extends string>(
 /** The message about spec fields without effect; empty if there are no such fields. */
 function sayUnsupported(unsupported: readonly string[]): string[] {
   if (unsupported.length === 0) return [];
-  return [`not yet supported and without effect: ${saySome(unsupported, 10)}`];
+  return [`not yet supported and without effect: ${sayObjects(unsupported, 10)}`];
 }
 
 /** `CephBlockPool "rook-ceph/replicated"` */

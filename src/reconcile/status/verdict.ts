@@ -1,4 +1,4 @@
-import { sayObjects } from "../../daemons/diagnosis/trouble.ts";
+import { sayObjects } from "../../text.ts";
 import type { PassResult } from "../pass/pass-result.ts";
 
 /** The summary of a pass for the conditions. */

@@ -4,6 +4,7 @@
 import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
+import { firstKernelWith } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "../observe.ts";
 import {
   type Cause,
@@ -257,7 +258,7 @@ const ofNodes: readonly Row[] = [
         because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`,
         help: [
           advise(
-            "update the kernel to 5.4 or later, or use a class whose imageFeatures is only layering",
+            `update the kernel to ${firstKernelWith["object-map"]} or later, or use a class whose imageFeatures is only layering`,
           ),
         ],
       },

@@ -4,9 +4,9 @@
 import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
 import type { Pod } from "../../../kube/index.ts";
+import { sayObjects } from "../../../text.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf } from "../observe-csi.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn } from "./cause.ts";

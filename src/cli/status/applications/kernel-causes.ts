@@ -5,28 +5,26 @@
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
-import { isBefore } from "../../../kinds/ceph-cluster/for-commands.ts";
+import {
+  firstKernelWith,
+  type KernelFeature,
+  kernelLacks,
+  kernelOf,
+} from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "../observe.ts";
 import { type Cause, nodeNameOf, parametersOf } from "./cause.ts";
 import type { Wait } from "./waits.ts";
 
 interface Need {
   readonly what: string;
-  /** The first version of Linux that has it. */
-  readonly from: readonly [major: number, minor: number];
+  readonly feature: KernelFeature;
   /** What helps without a newer kernel. */
   readonly otherwise: string;
 }
 
-const ofFeatures: Readonly<Record<string, Need["from"]>> = {
-  "exclusive-lock": [4, 9],
-  "deep-flatten": [5, 1],
-  "object-map": [5, 3],
-  "fast-diff": [5, 3],
-};
+const featuresOfImages = ["exclusive-lock", "deep-flatten", "object-map", "fast-diff"] as const;
 
-const kernelOf = ({ nodes }: Observed, wait: Wait) =>
-  named(nodes, nodeNameOf(wait))[0]?.status?.nodeInfo?.kernelVersion;
+const nodeOf = ({ nodes }: Observed, wait: Wait) => named(nodes, nodeNameOf(wait))[0];
 
 function needsOf({ cluster }: Observed, wait: Wait): Need[] {
   const { encryption, requireMsgr2 } = cluster?.spec.network?.connections ?? {};
@@ -36,52 +34,62 @@ function needsOf({ cluster }: Observed, wait: Wait): Need[] {
   const when = (
     applies: boolean | undefined,
     what: string,
-    from: Need["from"],
+    feature: KernelFeature,
     otherwise: string,
-  ) => (applies ? [{ what, from, otherwise }] : []);
+  ) => (applies ? [{ what, feature, otherwise }] : []);
   const field = `network.connections.${encryption?.enabled ? "encryption" : "requireMsgr2"}`;
   return [
     ...when(
       typeOf(wait.driver) === "cephfs",
       "CephFS",
-      [4, 17],
+      "cephfsQuotas",
       "use a class with the mounter fuse",
     ),
-    ...Object.entries(ofFeatures).flatMap(([name, from]) =>
+    ...featuresOfImages.flatMap((name) =>
       when(
         imageFeatures.includes(name),
         `the image feature ${name}`,
-        from,
+        name,
         "use a class whose imageFeatures is only layering",
       ),
     ),
-    ...when(dataPool !== undefined, "an image with a dataPool", [4, 11], "use a class without one"),
+    ...when(
+      dataPool !== undefined,
+      "an image with a dataPool",
+      "dataPool",
+      "use a class without one",
+    ),
     ...when(
       encryption?.enabled || requireMsgr2,
       field,
-      [5, 11],
+      "msgr2",
       "switch that off in the CephCluster",
     ),
     ...when(
       keyType === "aes256k",
       "a key of the type aes256k",
-      [7, 0],
+      "aes256k",
       "set security.cephx.csi.keyType to aes, and raise its keyGeneration",
     ),
-    ...when(true, "Ceph's default CRUSH tunables", [4, 5], "run the Pod on another node"),
+    ...when(
+      true,
+      "Ceph's default CRUSH tunables",
+      "defaultTunables",
+      "run the Pod on another node",
+    ),
   ];
 }
 
 /** The first need for which the kernel of the Pod's node is too old. */
 export function oldKernelCause(seen: Observed, wait: Wait): Cause | undefined {
-  const kernel = kernelOf(seen, wait);
+  const node = nodeOf(seen, wait);
   if (wait.stage !== "mount" || /fuse|nbd/.test(parametersOf(wait)["mounter"] ?? ""))
     return undefined;
-  const need = needsOf(seen, wait).find(({ from }) => isBefore(kernel, ...from));
+  const need = needsOf(seen, wait).find(({ feature }) => kernelLacks(node, feature));
   return (
     need && {
       code: "KernelTooOld",
-      because: `node ${nodeNameOf(wait)} runs Linux ${kernel}, and ${need.from.join(".")} is needed for ${need.what}`,
+      because: `node ${nodeNameOf(wait)} runs Linux ${kernelOf(node)}, and ${firstKernelWith[need.feature]} is needed for ${need.what}`,
       help: [
         advise(`unless its distribution has added that, update the kernel, or ${need.otherwise}`),
         advise("dmesg on the node has the kernel's own reason"),
@@ -116,7 +124,9 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
       ? "the volume has no options of its own"
       : `the volume has the options ${options.join(",")}`;
   const help = [
-    advise(`dmesg on the node names it. The node runs Linux ${kernelOf(seen, wait)}, and ${has}`),
+    advise(
+      `dmesg on the node names it. The node runs Linux ${kernelOf(nodeOf(seen, wait))}, and ${has}`,
+    ),
   ];
   return (
     oldKernelCause(seen, wait) ?? { code, because: `${kernel} refuses an option or the key`, help }

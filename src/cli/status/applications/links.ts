@@ -2,10 +2,10 @@
 
 import { hasRegistered } from "../../../csi/observe/drivers.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { PersistentVolume, Pod, Stored } from "../../../kube/index.ts";
+import { sayObjects } from "../../../text.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf } from "../observe-csi.ts";
 import { type LinkName, parametersOf } from "./cause.ts";

@@ -8,11 +8,11 @@ import { hasOwnTaint, isOutOfService, outOfService } from "../../../csi/observe/
 import { imageOf } from "../../../csi/observe/volumes.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { hasEnded, isReady, timeOf } from "../../../daemons/pod/pods.ts";
 import { matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, Stored } from "../../../kube/index.ts";
+import { sayObjects } from "../../../text.ts";
 import type { Observed } from "../observe.ts";
 import { workloadOf } from "../observe-csi.ts";
 import {

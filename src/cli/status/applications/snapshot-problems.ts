@@ -1,5 +1,5 @@
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
+import { sayObjects } from "../../../text.ts";
 import type { Observed } from "../observe.ts";
 import { podsOf, workloadOf } from "../observe-csi.ts";
 import type { Problem } from "../problems.ts";

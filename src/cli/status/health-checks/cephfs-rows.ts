@@ -1,4 +1,5 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { plural } from "../../../text.ts";
 import { type Named, offer, type Row, seeWhyDown } from "./row.ts";
 
 const seeRanks: Readonly<Advice> = advise("see the state of each MDS", command`ceph fs status`);
@@ -47,7 +48,7 @@ function explainVacancy(named: Named): Advice {
   }
   if (standbys === 0) return seeWhyDown(named, "CephFilesystem");
   return advise(
-    `${standbys} ${standbys === 1 ? "MDS is" : "MDSs are"} standby, and Ceph gives the rank to none: it may be damaged, or, after an update of Ceph, their \`compat\` may not fit that of the file system`,
+    `${standbys} ${plural(standbys, "MDS is", "MDSs are")} standby, and Ceph gives the rank to none: it may be damaged, or, after an update of Ceph, their \`compat\` may not fit that of the file system`,
   );
 }
 

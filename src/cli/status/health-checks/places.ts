@@ -2,13 +2,13 @@
 
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import { visible } from "../../../ceph/quote.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import { osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
 import type { Deployment, KubeObject, Pod, Stored } from "../../../kube/index.ts";
+import { sayObjects } from "../../../text.ts";
 import { type Mentioned, nameOf, pgIn } from "./mentions.ts";
 import { type CheckFacts, mostShown } from "./observe.ts";
 

@@ -1,6 +1,6 @@
 import { rooksCsiConfig } from "../../../csi/observe/rooks-config.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import type { ObjectKey } from "../../../kube/index.ts";
+import { sayObjects } from "../../../text.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 import type { MountHold } from "./mounts.ts";
 

@@ -1,8 +1,9 @@
 import { addressesAnnotation } from "../../../csi/observe/client-addresses.ts";
 import { outOfService } from "../../../csi/observe/out-of-service.ts";
 import { advise, type Command, command, sayHelp } from "../../../daemons/diagnosis/advice.ts";
-import { sayObjects, sayTime } from "../../../daemons/diagnosis/trouble.ts";
+import { sayTime } from "../../../daemons/diagnosis/trouble.ts";
 import { names } from "../../../daemons/names.ts";
+import { sayObjects } from "../../../text.ts";
 import type { Hold } from "./decide.ts";
 import type { Fence } from "./record.ts";
 import { sayVolume } from "./volumes.ts";

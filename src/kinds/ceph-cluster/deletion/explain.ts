@@ -4,7 +4,7 @@ import { sayTrouble, type Trouble } from "../../../daemons/diagnosis/trouble.ts"
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { type Dependents, sayDependents } from "../../../reconcile/deletion/dependents.ts";
-import { saySome } from "../../../text.ts";
+import { sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 
 /** Why a CephCluster is not deleted yet. */
@@ -95,7 +95,7 @@ export function sayWait(wait: NodeWait, now: number): string {
     case "notReady":
       return `${hostname} is not Ready${wait.since > 0 ? ` (since ${timeOfDay(wait.since)})` : ""}: the operator cleans it when it is back; delete Node ${wait.node} to keep the data on it`;
     case "busy":
-      return `${hostname} waits for ${saySome(wait.with)} to stop`;
+      return `${hostname} waits for ${sayObjects(wait.with)} to stop`;
     case "trouble":
       return `the operator retries ${hostname}: its Pod ${sayTrouble(explainExit(wait.trouble, failureCodes, sayFailures), now)}`;
     case "due":

@@ -1,7 +1,7 @@
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
-import { sayObjects } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
+import { plural, sayObjects } from "../../../text.ts";
 import type { Closure } from "../pass/closure.ts";
 import { names } from "../pass/names.ts";
 import type { OsdStopRefusal } from "../storage/ask-to-stop-osds.ts";
@@ -90,7 +90,7 @@ export function sayExhausted(
   const sentences = [...Map.groupBy(awaited, (budget) => remedyForBudget(budget, status))].map(
     ([remedy, alike]) => {
       const hostnames = sayObjects([...new Set(alike.flatMap((budget) => budget.hostnames))]);
-      return `PodDisruptionBudget ${namesOf(alike)} ${alike.length === 1 ? "allows" : "allow"} no eviction from ${hostnames}: ${remedy}`;
+      return `PodDisruptionBudget ${namesOf(alike)} ${plural(alike.length, "allows", "allow")} no eviction from ${hostnames}: ${remedy}`;
     },
   );
   if (awaited.some(({ of }) => of !== "foreign"))
@@ -145,7 +145,7 @@ function list(osds: readonly OsdOutage[]): string {
   const ids = osds.map(({ id }) => id).sort((a, b) => a - b);
   const shown = ids.slice(0, 4).map((id) => `osd.${id}`);
   const more = ids.length - shown.length;
-  return `${[...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ").replace(/, ([^,]*)$/, " and $1")} ${ids.length === 1 ? "is" : "are"} down`;
+  return `${[...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ").replace(/, ([^,]*)$/, " and $1")} ${plural(ids.length, "is", "are")} down`;
 }
 
 /** What happens to the data, as far as it is known. */

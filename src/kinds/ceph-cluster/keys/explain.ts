@@ -1,7 +1,7 @@
 import type { CephxKeyType } from "../../../ceph/cephx-key.ts";
 import { explainObstacle } from "../../../daemons/explain-rotation.ts";
 import type { RotationObstacle } from "../../../daemons/key-rotation.ts";
-import { saySome } from "../../../text.ts";
+import { counted, plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import { formatOldKernels, type NodeKernel } from "../pass/old-kernels.ts";
 import type { KeyOwner } from "./old-keys.ts";
@@ -74,7 +74,7 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
     users.length === 0
       ? []
       : [
-          `${users.length} ${users.length === 1 ? "key" : "keys"} of ${whose} (${saySome(named)}) ${users.length === 1 ? "has" : "have"} the insecure type aes: ${remedy}`,
+          `${counted(users.length, "key")} of ${whose} (${sayObjects(named)}) ${plural(users.length, "has", "have")} the insecure type aes: ${remedy}`,
         ];
   const rotate = `set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: ${next}}`;
   if (!isRotated) {
@@ -137,7 +137,7 @@ export function explainCiphers(fact: CipherFact): string {
   const { surplus, users } = fact;
   const why =
     users.length > 0
-      ? `keys of this type would be locked out (${saySome(users)})`
+      ? `keys of this type would be locked out (${sayObjects(users)})`
       : "they still use this type for tickets or new keys";
   return `security.cephx.allowedCiphers omits ${surplus}, but the mons still accept it, because ${why}; see docs/keys.md`;
 }

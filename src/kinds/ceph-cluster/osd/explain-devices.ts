@@ -1,12 +1,8 @@
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
-import {
-  sayObjects,
-  sayTime,
-  sayTroubles,
-  type Troubled,
-} from "../../../daemons/diagnosis/trouble.ts";
+import { sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";

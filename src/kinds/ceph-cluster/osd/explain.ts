@@ -1,18 +1,14 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { sayCommand } from "../../../daemons/diagnosis/advice.ts";
-import {
-  sayObjects,
-  sayShortly,
-  sayTrouble,
-  sayTroubles,
-} from "../../../daemons/diagnosis/trouble.ts";
+import { sayShortly, sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
 import { sayServedWithout } from "../../../reconcile/health/spare-daemons.ts";
 import { sayProblems } from "../../../reconcile/status/say-problems.ts";
+import { plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
@@ -271,5 +267,5 @@ export function explainSets({ context: { spec } }: World, osds: readonly PlacedO
 /** OSDs that are down and have no Deployment, while PGs lack copies. */
 export function sayMissed(ids: readonly number[]): string {
   const osds = sayObjects(ids.map((id) => `osd.${id}`));
-  return `PGs lack copies, and ${osds} ${ids.length === 1 ? "is" : "are"} down without a Deployment; select the disk in the spec again, or add another one`;
+  return `PGs lack copies, and ${osds} ${plural(ids.length, "is", "are")} down without a Deployment; select the disk in the spec again, or add another one`;
 }

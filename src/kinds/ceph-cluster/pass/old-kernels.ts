@@ -1,4 +1,30 @@
 import type { Node, Stored } from "../../../kube/index.ts";
+import { plural } from "../../../text.ts";
+
+/** The first version of Linux whose Ceph client has each feature. */
+export const firstKernelWith = {
+  defaultTunables: "4.5",
+  "exclusive-lock": "4.9",
+  dataPool: "4.11",
+  cephfsQuotas: "4.17",
+  "deep-flatten": "5.1",
+  "object-map": "5.3",
+  "fast-diff": "5.3",
+  msgr2: "5.11",
+  aes256k: "7.0",
+} as const;
+
+export type KernelFeature = keyof typeof firstKernelWith;
+
+/** The node's version of Linux; undefined until its kubelet has reported one. */
+export function kernelOf(node: Node | undefined): string | undefined {
+  return node?.status?.nodeInfo?.kernelVersion;
+}
+
+/** Judges by the version alone, although distributions add features to old kernels. */
+export function kernelLacks(node: Node | undefined, feature: KernelFeature): boolean {
+  return isBefore(kernelOf(node), firstKernelWith[feature]);
+}
 
 /** A node and its version of Linux, such as `6.1.0-18-amd64`. */
 export interface NodeKernel {
@@ -9,11 +35,8 @@ export interface NodeKernel {
 /** The nodes whose kernels refuse keys of the type aes256k, as far as their versions show. */
 export function nodesWithOldKernels(nodes: readonly Stored<Node>[]): NodeKernel[] {
   return nodes
-    .map(({ metadata: { name }, status }) => ({
-      name,
-      kernel: status?.nodeInfo?.kernelVersion ?? "",
-    }))
-    .filter(({ kernel }) => Number.parseInt(kernel, 10) < 7)
+    .filter((node) => kernelLacks(node, "aes256k"))
+    .map((node) => ({ name: node.metadata.name, kernel: kernelOf(node) ?? "" }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
@@ -22,18 +45,21 @@ export function formatOldKernels([first, ...others]: readonly NodeKernel[]): str
   const more =
     others.length === 0
       ? ""
-      : `, and ${others.length} more ${others.length === 1 ? "node is" : "nodes are"} too old`;
-  return `aes256k requires Linux 7.0, but ${first?.name} runs ${first?.kernel}${more}`;
+      : `, and ${others.length} more ${plural(others.length, "node is", "nodes are")} too old`;
+  return `aes256k requires Linux ${firstKernelWith.aes256k}, but ${first?.name} runs ${first?.kernel}${more}`;
 }
 
 /**
- * Whether a version such as `v1.30.2` or `6.1.0-13` is before another; false if it has no numbers.
+ * Whether a version such as `v1.30.2` or `6.1.0-13` is before a release such as `1.31`; false if it
+ * has no numbers.
  */
-export function isBefore(version: string | undefined, major: number, minor: number): boolean {
-  const [first = Number.NaN, second = Number.NaN] =
-    /^v?(\d+)\.(\d+)/
-      .exec(version ?? "")
-      ?.slice(1)
-      .map(Number) ?? [];
-  return first < major || (first === major && second < minor);
+export function isBefore(version: string | undefined, release: string): boolean {
+  const given = numbersOf(version ?? "");
+  const wanted = numbersOf(release);
+  return given.major === wanted.major ? given.minor < wanted.minor : given.major < wanted.major;
+}
+
+function numbersOf(version: string): { major: number; minor: number } {
+  const [, major, minor] = /^v?(\d+)\.(\d+)/.exec(version) ?? [];
+  return { major: Number(major), minor: Number(minor) };
 }

@@ -1,5 +1,6 @@
 import type { OsdStopReport } from "../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { counted, plural } from "../../../text.ts";
 import type { OsdStopRefusal } from "./ask-to-stop-osds.ts";
 
 /** Maximum number of pools to name for each reason. */
@@ -26,7 +27,7 @@ function sayReport(report: OsdStopReport, pools: readonly PoolDetail[]): string 
     ].slice(0, mostPools);
   const reasons = [
     ...groups(report.bad_already_inactive).map(
-      ([pool, pgs]) => `${sayPgs(pgs, pool)} ${pgs.length === 1 ? "is" : "are"} already inactive`,
+      ([pool, pgs]) => `${sayPgs(pgs, pool)} ${plural(pgs.length, "is", "are")} already inactive`,
     ),
     ...groups(report.bad_become_inactive).map(
       ([pool, pgs]) => `${sayPgs(pgs, pool)} would become inactive${sayCause(pool)}`,
@@ -50,7 +51,7 @@ function sayCause(pool: PoolDetail | undefined): string {
 
 /** `12 PGs of pool rbd (size 2, min_size 2)` */
 function sayPgs(pgs: readonly string[], pool: PoolDetail | undefined): string {
-  const count = pgs.length === 1 ? "1 PG" : `${pgs.length} PGs`;
+  const count = counted(pgs.length, "PG");
   return pool === undefined
     ? `${count} (${pgs[0] ?? ""})`
     : `${count} of pool ${pool.pool_name} (size ${pool.size}, min_size ${pool.min_size})`;

@@ -5,14 +5,10 @@ import {
 } from "../../../ceph/ceph-version.ts";
 import type { KnownFault } from "../../../ceph/known-faults.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
-import {
-  sayObjects,
-  sayTrouble,
-  sayTroubles,
-  type Troubled,
-} from "../../../daemons/diagnosis/trouble.ts";
+import { sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
+import { plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import type { ConditionReason } from "../pass/reasons.ts";
 import type { RunningType, Unanswered, VersionRefusal } from "./decide.ts";
@@ -49,7 +45,7 @@ export function sayTrial(
   { nodes, left, troubled, down }: Trial,
   now: number,
 ): string {
-  const are = down.length === 1 ? "is not ready; bring it back" : "are not ready; bring them back";
+  const are = plural(down.length, "is not ready; bring it back", "are not ready; bring them back");
   return [
     `Trying the image of Ceph ${sayLabel(label)} on each node before the update: ${nodes - left} of ${nodes} have run it`,
     ...sayTroubles(troubled, now),

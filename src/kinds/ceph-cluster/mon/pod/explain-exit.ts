@@ -5,7 +5,8 @@ import {
   readAnswerLine,
   type ScriptAnswer,
 } from "../../../../daemons/diagnosis/script-answer.ts";
-import { sayObjects, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { sayObjects } from "../../../../text.ts";
 
 /** The answers of mon.sh. `claim` is empty for a mon whose store is in dataDirHostPath. */
 export const monCodes = {

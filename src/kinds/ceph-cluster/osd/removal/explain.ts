@@ -1,5 +1,6 @@
 import { visible } from "../../../../ceph/quote.ts";
-import { sayObjects, sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { plural, sayObjects } from "../../../../text.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -134,7 +135,7 @@ export function sayUnconfirmed(requests: readonly UnconfirmedRequest[]): string[
 export function sayDiffering(osds: readonly PlacedOsd[]): string[] {
   return [...Map.groupBy(osds, ({ isEncrypted }) => isEncrypted === true)].map(
     ([isEncrypted, some]) => {
-      const state = `${some.length === 1 ? "is" : "are"} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
+      const state = `${plural(some.length, "is", "are")} ${isEncrypted ? "" : "not "}encrypted, unlike new OSDs`;
       return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
     },
   );

@@ -3,7 +3,7 @@
 
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
-import { decide, type Status } from "../../src/cli/status/decide.ts";
+import type { Status } from "../../src/cli/status/decide.ts";
 import type { Sources } from "../../src/cli/status/look.ts";
 import { observe } from "../../src/cli/status/observe.ts";
 import { Driver } from "../../src/csi/observe/drivers.ts";
@@ -20,6 +20,7 @@ import {
   keyOf as storedKey,
 } from "../../src/kube/index.ts";
 import { driverDefinitions } from "./csi-drivers.ts";
+import { decideChecked } from "./decide-checked.ts";
 import { cephfs, claimOf, namespace, rbd, statusScene } from "./status-scene.ts";
 import { bucketClass, keyOf } from "./store-objects.ts";
 
@@ -199,7 +200,7 @@ export async function applicationScene() {
       setStatus(kube, kind, object, status),
     /** Runs the command so many seconds after the start. */
     look: async (seconds = 600, more: Partial<Sources> = {}) =>
-      decide(
+      decideChecked(
         await observe({
           kube,
           connector: world.ceph,

@@ -12,6 +12,7 @@ import { fieldsPage } from "./render-fields-page.ts";
 import { healthChecksPage } from "./render-health-checks-page.ts";
 import { kindsPage } from "./render-kinds-page.ts";
 import { messagesPage } from "./render-messages-page.ts";
+import { problemsPage } from "./render-problems-page.ts";
 import { settingsPage } from "./render-settings-page.ts";
 
 /** The text of every generated page, by its path. Reads manifests/ in the working directory. */
@@ -21,6 +22,7 @@ export async function referencePages(): Promise<Record<string, string>> {
     fields: fieldsPage(await loadCrds()),
     reasons: kindsPage(operatorKinds),
     messages: messagesPage(),
+    problems: problemsPage(),
     "health-checks": healthChecksPage(),
     alerts: alertsPage(),
     metrics: metricsPage(),

@@ -1,8 +1,8 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { decide } from "../../src/cli/status/decide.ts";
 import { observe } from "../../src/cli/status/observe.ts";
 import { Deployment, Pod } from "../../src/kube/index.ts";
 import { applicationScene } from "./application-scene.ts";
+import { decideChecked } from "./decide-checked.ts";
 import { namespace, operatorDeployment } from "./status-scene.ts";
 import { keyOf } from "./store-objects.ts";
 
@@ -27,7 +27,7 @@ export async function rookScene() {
       asked.push(path), log instanceof Error ? Promise.reject(log) : Promise.resolve(log.join("\n"))
     );
     const clock = { now: () => world.clock.now() + laterMs };
-    return decide(
+    return decideChecked(
       await observe({ kube, connector: world.ceph, clock, namespace, reader: { read } }),
     );
   };

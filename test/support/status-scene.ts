@@ -5,7 +5,7 @@ import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts"
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
-import { decide, type Status } from "../../src/cli/status/decide.ts";
+import type { Status } from "../../src/cli/status/decide.ts";
 import { observe } from "../../src/cli/status/observe.ts";
 import { renderStatus } from "../../src/cli/status/screen.ts";
 import { plainScreen } from "../../src/cli/terminal.ts";
@@ -20,6 +20,7 @@ import {
 } from "../../src/kube/index.ts";
 import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { typedStore } from "../../src/simkube/index.ts";
+import { decideChecked } from "./decide-checked.ts";
 import { exampleFilesystem } from "./example-filesystem.ts";
 import { bucketClass, keyOf, objectOf, storeSpec } from "./store-objects.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "./test-world.ts";
@@ -129,7 +130,7 @@ export async function statusScene() {
   const world = await createTestWorld({ ...options, from: await (saved ??= prepare()) });
   await world.clock.advance(100);
   const look = async () =>
-    decide(
+    decideChecked(
       await observe({ kube: world.kube, connector: world.ceph, clock: world.clock, namespace }),
     );
   /** Lets the operator run for so long, and looks. */

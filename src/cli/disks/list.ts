@@ -12,7 +12,7 @@ import {
 } from "../../kinds/ceph-cluster/for-commands.ts";
 import { counted } from "../../text.ts";
 import { printable } from "../printable.ts";
-import type { SkippedDisk } from "../status/rook-skips.ts";
+import type { SkippedDisk } from "../status/rook/skipped-devices.ts";
 import { type Screen, saySize, table } from "../terminal.ts";
 import type { DiskWorld } from "./observe.ts";
 import { skippedDisks } from "./skipped.ts";

@@ -7,8 +7,8 @@ import { boundTo } from "../../daemons/pod/pods.ts";
 import { claimLabels } from "../../kinds/ceph-cluster/for-commands.ts";
 import type { Job, Pod, Stored } from "../../kube/index.ts";
 import type { Look } from "../status/look.ts";
-import { skipsOf } from "../status/observe-logs.ts";
-import { readSkip, type SkippedDisk } from "../status/rook-skips.ts";
+import { skipsOf } from "../status/observe/logs.ts";
+import { readSkip, type SkippedDisk } from "../status/rook/skipped-devices.ts";
 
 /** What the last prepare Pod of a node or of a claim has skipped. */
 export interface Skips {

@@ -17,20 +17,20 @@ import {
 import type { KindDefinition, ManagedObject } from "../../reconcile/kind-definition.ts";
 import { type Applications, observeApplications } from "./applications/observe.ts";
 import { observeSnapshots, type VolumeSnapshot } from "./applications/snapshots.ts";
-import { askCeph, type CephAnswer } from "./ask-ceph.ts";
-import { type BlockedDrain, observeDrains } from "./blocked-drains.ts";
-import { type Complaint, observeComplaints } from "./complaints.ts";
-import { type Deletions, observeDeletions } from "./deletion-problems.ts";
 import { type Gap, type Look, read, type Sources } from "./look.ts";
-import { type MissingOsds, observeMissingOsds } from "./missing-osds.ts";
-import { type Causes, observeCauses } from "./observe-causes.ts";
-import { type CsiObjects, observeCsi } from "./observe-csi.ts";
-import { withLastWords } from "./observe-logs.ts";
-import { type Network, observeNetwork } from "./observe-network.ts";
-import { observeRestarts } from "./observe-restarts.ts";
-import { observeWorkloads, type Workloads } from "./observe-workloads.ts";
-import { type OperatorObjects, observeOperator, operatorProgram } from "./operator.ts";
-import { observeUpdate, type UnfinishedUpdate } from "./unfinished-update.ts";
+import { askCeph, type CephAnswer } from "./observe/ask-ceph.ts";
+import { type Causes, observeCauses } from "./observe/causes.ts";
+import { type Complaint, observeComplaints } from "./observe/complaints.ts";
+import { type CsiObjects, observeCsi } from "./observe/csi.ts";
+import { type Deletions, observeDeletions } from "./observe/deletions.ts";
+import { withLastWords } from "./observe/logs.ts";
+import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
+import { type Network, observeNetwork } from "./observe/network.ts";
+import { type OperatorObjects, observeOperator, operatorProgram } from "./observe/operator.ts";
+import { observeRestarts } from "./observe/restarts.ts";
+import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
+import { type BlockedDrain, observeDrains } from "./problems/drains.ts";
+import { observeUpdate, type UnfinishedUpdate } from "./rook/unfinished-update.ts";
 
 /**
  * One look at a cluster. What could not be read is empty or undefined, and `gaps` says why. `pods`

@@ -3,8 +3,9 @@ import { plural, sayObjects } from "../../text.ts";
 import { printable } from "../printable.ts";
 import { type Screen, saySize, wrap } from "../terminal.ts";
 import type { Link } from "./applications/links.ts";
-import type { DaemonCount, Status, ToldProblem } from "./decide.ts";
-import type { Severity } from "./problems.ts";
+import type { Status, ToldProblem } from "./decide.ts";
+import type { DaemonCount } from "./figures.ts";
+import type { Severity } from "./problem.ts";
 import { shorten } from "./shorten.ts";
 
 /** A screen, and how much of it the status may fill. */
@@ -99,7 +100,10 @@ export function renderStatus(raw: Status, given: Page): string {
   );
   const layouts = [layOut(figures), layOut(main), layOut([]), layOut([], few), ...cut];
   const blocks = layouts.find((each) => fits(each)) ?? [...(layouts.at(-1) ?? []), headline];
-  return `${blocks.join("\n\n").replaceAll(glue, " ")}\n`;
+  const pointer = row("Manual", "docs/reference/problems.md explains each code", page);
+  const hasProblems = status.state !== "healthy";
+  const all = hasProblems && fits([...blocks, pointer]) ? [...blocks, pointer] : blocks;
+  return `${all.join("\n\n").replaceAll(glue, " ")}\n`;
 }
 
 function withFewDetails(problem: ToldProblem): ToldProblem {
@@ -206,6 +210,9 @@ function row(
 /** With blanks of its own, a quoted value could put words where the commands stand. */
 const clean = (text: string) => text.replaceAll(/\s+/g, " ").trim();
 
+/** The code by which a user finds a problem in the manual, unless its summary has it already. */
+const tagOf = ({ code, summary }: ToldProblem) => (summary.includes(code) ? "" : ` [${code}]`);
+
 function renderProblem(problem: ToldProblem, now: number, page: Page): string {
   const { severity, summary, detail, since, effects, claims, remedy } = problem;
   const { paint, height } = page;
@@ -227,7 +234,12 @@ function renderProblem(problem: ToldProblem, now: number, page: Page): string {
     ...commands.map((command) => `${" ".repeat(labelWidth + 2)}${paint("cyan", command)}`),
   ]);
   return [
-    row(severity.toUpperCase(), title.join(" ") + age, page, styles[severity]),
+    row(
+      severity.toUpperCase(),
+      title.join(" ") + age + paint("dim", tagOf(problem)),
+      page,
+      styles[severity],
+    ),
     ...labelled("", detail === undefined ? [] : [detail]),
     ...problem.evidence.map((text, index) =>
       row(index === 0 ? "Details" : "", clean(text), page, "dim", "- "),
@@ -245,11 +257,13 @@ function renderProblem(problem: ToldProblem, now: number, page: Page): string {
 
 function renderBriefly(problems: readonly ToldProblem[], page: Page): string {
   const room = page.width - labelWidth;
-  const lines = problems.slice(0, mostBrief).map(({ severity, summary }) => {
-    const text = clean(summary);
+  const lines = problems.slice(0, mostBrief).map((problem) => {
+    const { severity, summary, code } = problem;
+    const whole = clean(summary) + tagOf(problem);
+    const end = `… [${code}]`;
     return row(
       severity.toUpperCase(),
-      text.length <= room ? text : `${text.slice(0, room - 1)}…`,
+      whole.length <= room ? whole : whole.slice(0, Math.max(room - end.length, 0)) + end,
       page,
       styles[severity],
     );

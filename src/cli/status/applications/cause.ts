@@ -2,10 +2,11 @@ import { typeOf } from "../../../csi/observe/volumes.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { KubeObject, Pod, Stored } from "../../../kube/index.ts";
+import { podsOf, type Role, workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import { podsOf, type Role, workloadOf } from "../observe-csi.ts";
-import type { Problem } from "../problems.ts";
+import type { Problem } from "../problem.ts";
 import { sourceOf } from "../source.ts";
+import type { Topic } from "../topics.ts";
 import { secretFor } from "./logins.ts";
 import type { Wait } from "./waits.ts";
 
@@ -63,7 +64,7 @@ export function pluginOn(
 }
 
 /** The topic that the troubles of a driver's Pods explain. */
-export const topicOf = (driver: string, role: Role, node = ""): string =>
+export const topicOf = (driver: string, role: Role, node = ""): Topic =>
   `${role} ${driver} ${role === "plugin" ? node : ""}`;
 
 /**

@@ -1,5 +1,6 @@
 // What a StorageClass or a claim asks for, compared with what Kubernetes and Ceph have.
 
+import type { Code } from "../catalog.ts";
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { filesystemIn } from "../../../ceph/commands/fs.ts";
 import { hasFlag, type PoolDetail } from "../../../ceph/commands/pool.ts";
@@ -40,7 +41,7 @@ export function classCause(seen: Observed, storageClass: Stored<StorageClass>): 
 }
 
 interface Mistake {
-  readonly code: string;
+  readonly code: Code;
   /** The clause after the wrong value. */
   readonly what: string;
   /** The values that would work. */

@@ -5,8 +5,8 @@ import { type Advice, advise } from "../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { Look } from "../look.ts";
-import { type CsiObjects, podsOf } from "../observe-csi.ts";
-import { errorsOfContainer, mostRead } from "../observe-logs.ts";
+import { type CsiObjects, podsOf } from "../observe/csi.ts";
+import { errorsOfContainer, mostRead } from "../observe/logs.ts";
 import type { Failure, Wait } from "./waits.ts";
 
 /**

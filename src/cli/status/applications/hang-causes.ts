@@ -7,8 +7,8 @@ import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.
 import { selects } from "../../../daemons/pod/label-selector.ts";
 import type { Pod } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
+import { podsOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import { podsOf } from "../observe-csi.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn } from "./cause.ts";
 import { oldKernelCause } from "./kernel-causes.ts";
 import type { Wait } from "./waits.ts";

@@ -13,8 +13,8 @@ import { hasEnded, isReady, timeOf } from "../../../daemons/pod/pods.ts";
 import { matchesAffinity, untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
+import { workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import { workloadOf } from "../observe-csi.ts";
 import {
   type Cause,
   describe,

@@ -35,7 +35,7 @@ import {
 } from "../../../kube/index.ts";
 import { cephIdentity } from "../../../reconcile/cluster/ceph-identity.ts";
 import { type Look, read, type Subject } from "../look.ts";
-import { type CsiObjects, workloadOf } from "../observe-csi.ts";
+import { type CsiObjects, workloadOf } from "../observe/csi.ts";
 import { blockedClients, nodesWithoutSession, rootOf } from "./ceph-clients.ts";
 import { hangs, withDriverErrors } from "./driver-logs.ts";
 import { type Login, loginIn, secretFor, secretOf } from "./logins.ts";

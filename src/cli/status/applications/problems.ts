@@ -10,10 +10,11 @@ import { named } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
 import { healthFaults } from "../../../reconcile/health/faults.ts";
 import { sayObjects } from "../../../text.ts";
+import { podsOf, workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import { podsOf, workloadOf } from "../observe-csi.ts";
-import { helpToWait, type Problem } from "../problems.ts";
+import { helpToWait, type Problem } from "../problem.ts";
 import { shorten } from "../shorten.ts";
+import { type Topic, topicOfFault } from "../topics.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
 import {
   claimCause,
@@ -118,7 +119,7 @@ function cephCause(
   { ceph, applications: { osdMap, fsMap } }: Observed,
   wait: Wait,
 ): Cause | undefined {
-  const cause = (because: string, ...follows: string[]): Cause => {
+  const cause = (because: string, ...follows: Topic[]): Cause => {
     return {
       code: "CephBlocked",
       link: "Pool",
@@ -141,7 +142,7 @@ function cephCause(
   const fault = healthFaults(ceph.health, pools).find(({ stopsClients }) => stopsClients);
   const { osdmap, mgrmap, health } = ceph.health.status;
   if (fault !== undefined)
-    return cause(`Ceph does not serve pool ${sayObjects(fault.pools)}`, fault.code);
+    return cause(`Ceph does not serve pool ${sayObjects(fault.pools)}`, topicOfFault(fault));
   if (osdmap.num_up_osds === 0) return cause("Ceph has no OSD that is up", "osd");
   const creating = osdMap?.pools.find(
     (each) => pools.includes(each.pool_name) && hasFlag(each, "creating"),
@@ -212,7 +213,7 @@ export function ownClassProblems(seen: Observed): Problem[] {
     return cause === undefined ? [] : { wait, cause };
   });
   // beside a Ceph that answers, other daemons have troubles of their own
-  const explains = seen.ceph.type === "answered" ? ["devices"] : ["mon", "stores"];
+  const explains: Topic[] = seen.ceph.type === "answered" ? ["devices"] : ["mon", "stores"];
   return problemsOfWaits(all).map((problem) => ({ ...problem, isOfTenant: false, explains }));
 }
 

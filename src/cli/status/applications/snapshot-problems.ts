@@ -1,8 +1,8 @@
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../../text.ts";
+import { podsOf, workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import { podsOf, workloadOf } from "../observe-csi.ts";
-import type { Problem } from "../problems.ts";
+import type { Problem } from "../problem.ts";
 import { readPart } from "../shorten.ts";
 import { topicOf } from "./cause.ts";
 import { helpWithSidecar } from "./driver-logs.ts";

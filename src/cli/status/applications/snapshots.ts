@@ -3,8 +3,8 @@
 import { isReady } from "../../../daemons/pod/pods.ts";
 import { defineKind, type KubeObject, type Stored } from "../../../kube/index.ts";
 import { type Look, read } from "../look.ts";
-import { type CsiObjects, podsOf } from "../observe-csi.ts";
-import { errorsOfContainer } from "../observe-logs.ts";
+import { type CsiObjects, podsOf } from "../observe/csi.ts";
+import { errorsOfContainer } from "../observe/logs.ts";
 import { ofSidecar } from "./driver-logs.ts";
 import { patience, volumeOf } from "./waits.ts";
 

@@ -77,7 +77,7 @@ Mount     -       not done for app-0
 Client    broken  a client on node node3 still has image images/csi-vol-1 open
 
 FAULT     Pod shop/app-0 cannot mount its volume, because a client on node node3
-          still has image images/csi-vol-1 open, for 10 min
+          still has image images/csi-vol-1 open, for 10 min [ImageInUse]
           rbd image images/csi-vol-1 is still being used
 Claims    shop/db
 Remedy    end that client: unmount and unmap the image there, or reboot that
@@ -88,6 +88,8 @@ Remedy    end that client: unmount and unmap the image there, or reboot that
           client for all its images, and loses what it has not yet written. Then
           shut it out, and reboot that machine before the entry ends in a week:
             jackdaw tools ceph osd blocklist add 192.0.2.3:0/1234 604800
+
+Manual    docs/reference/problems.md explains each code
 "
 `);
     expect([exitCodeOf(status), awaitedIn(status)?.code]).toEqual([2, "ImageInUse"]);

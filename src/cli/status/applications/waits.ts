@@ -18,7 +18,7 @@ import {
   parseQuantity,
   type Stored,
 } from "../../../kube/index.ts";
-import type { CsiObjects } from "../observe-csi.ts";
+import type { CsiObjects } from "../observe/csi.ts";
 import { readPart } from "../shorten.ts";
 
 /**

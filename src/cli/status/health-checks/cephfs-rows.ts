@@ -1,11 +1,12 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { plural } from "../../../text.ts";
+import type { PlainTopic } from "../topics.ts";
 import { type Named, offer, type Row, seeWhyDown } from "./row.ts";
 
 const seeRanks: Readonly<Advice> = advise("see the state of each MDS", command`ceph fs status`);
 const raiseMemory = "raise the memory in `metadataServer.resources` of the CephFilesystem";
 /** An MDS waits for the OSDs of its metadata pool. */
-const ofOsds: readonly string[] = ["inactive", "osdsFull", "quotaReached", "paused", "slow"];
+const ofOsds: readonly PlainTopic[] = ["inactive", "osdsFull", "quotaReached", "paused", "slow"];
 
 /**
  * An eviction loses the client's unwritten data, and breaks all mounts of its node, so it is never

@@ -23,7 +23,7 @@ import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { Pod, type Stored } from "../../../kube/index.ts";
 import type { HealthFacts } from "../../../reconcile/health/observe.ts";
 import { type Look, read } from "../look.ts";
-import { placeInStack } from "../observe-logs.ts";
+import { placeInStack } from "../observe/logs.ts";
 import { daemonsIn, type Mentioned, pgIn, statesIn } from "./mentions.ts";
 
 /** One of Ceph's health checks. */

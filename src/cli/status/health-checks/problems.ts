@@ -5,11 +5,13 @@ import { filesystemIn } from "../../../ceph/commands/fs.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { labelled, named as withName } from "../../../daemons/lookups.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
-import { allClaims, claimsInPools, claimsOfFilesystems } from "../claims.ts";
+import { quoteCode } from "../catalog.ts";
+import { isRook } from "../observe/operator.ts";
 import { isUnready, type Observed } from "../observe.ts";
-import { isRook } from "../operator.ts";
-import { helpToWait, type Problem, type Severity } from "../problems.ts";
+import { helpToWait, type Problem, type Severity } from "../problem.ts";
+import { allClaims, claimsInPools, claimsOfFilesystems } from "../problems/claims.ts";
 import { sourceOf } from "../source.ts";
+import { flagTopics, type Topic } from "../topics.ts";
 import {
   blockedSecondsIn,
   clientHostIn,
@@ -67,7 +69,7 @@ const alwaysOn =
 export function checkProblems(
   seen: Observed,
   around: Surroundings,
-  stopped: readonly string[],
+  stopped: readonly Topic[],
 ): Problem[] {
   const checks = around.raised.toSorted((a, b) => rankOfCheck(a.code) - rankOfCheck(b.code));
   return checks.map((check) => {
@@ -85,7 +87,7 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   const daemons = daemonsOf(check, around);
   const row = rowOf(code);
   const common = {
-    code,
+    code: quoteCode(code),
     summary: `Ceph reports ${code}: ${message}`,
     evidence: [...formatLines(around, lines), ...formatPlaces(around, daemons)],
     isCheck: true,
@@ -99,7 +101,10 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   // the restart of a daemon does not explain requests that wait for minutes
   const isWorse = severity === "outage" && row.severity !== "outage";
   const isOwn = seen.cluster === undefined || !isExternal(seen.cluster);
-  const kin = `check ${row.codes[0]}`;
+  const kin: Topic = `check ${row.codes[0]}`;
+  const flags = flagTopics.filter(
+    (flag) => code === "OSDMAP_FLAGS" && named.flags().includes(flag),
+  );
   return {
     ...common,
     severity,
@@ -108,7 +113,7 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
       : withoutTicks(row.meaning),
     help: isRepairing ? [helpToWait] : helpOf(isOwn ? row.remedy(named) : [helpIfExternal]),
     claims: severity === "outage" ? claimsOf(seen, around, check) : [],
-    explains: [kin, ...(row.explains ?? []), ...(code === "OSDMAP_FLAGS" ? named.flags() : [])],
+    explains: [kin, ...(row.explains ?? []), ...flags],
     follows: [
       kin,
       ...(row.follows ?? []).filter((topic) => !isWorse || !["osd", "mon"].includes(topic)),

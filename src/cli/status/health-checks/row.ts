@@ -1,7 +1,8 @@
 // The form of a row in the table of health checks, and the steps that several rows share.
 
 import { type Advice, advise, type Command, command } from "../../../daemons/diagnosis/advice.ts";
-import type { Severity } from "../problems.ts";
+import type { Severity } from "../problem.ts";
+import type { PlainTopic } from "../topics.ts";
 
 /**
  * What the remedy of a check may name. Each value has a strict form, or is confirmed by Ceph's maps
@@ -59,8 +60,8 @@ export interface Row {
   /** Steps that do not apply are undefined. */
   readonly remedy: (named: Named) => readonly (Advice | undefined)[];
   /** Topics, as in a problem. A flag of the cluster is a topic too. */
-  readonly explains?: readonly string[];
-  readonly follows?: readonly string[];
+  readonly explains?: readonly PlainTopic[];
+  readonly follows?: readonly PlainTopic[];
 }
 
 /**

@@ -1,6 +1,7 @@
 // The health checks of Ceph 18 to 21, for `jackdaw status`, the alerts and the reference. Those of
 // cephadm are missing: it does not run here.
 
+import { flagTopics, type TopicKind } from "../topics.ts";
 import { cephfsRows } from "./cephfs-rows.ts";
 import { monRows } from "./mon-rows.ts";
 import { osdRows } from "./osd-rows.ts";
@@ -25,3 +26,8 @@ export const rowOf = (code: string): Row | undefined =>
 /** Sorts causes before their effects, and unknown checks last. */
 export const rankOfCheck = (code: string): number =>
   codes.includes(code) ? codes.indexOf(code) : codes.length;
+
+/** The topics that the problems of checks may explain, or may follow. */
+export function checkTopics(role: "explains" | "follows"): TopicKind[] {
+  return ["check", ...flagTopics, ...rows.flatMap((row) => row[role] ?? [])];
+}

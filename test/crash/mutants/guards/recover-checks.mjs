@@ -302,7 +302,7 @@ export const mutants = [
       "true",
     ],
   ]),
-  ...inFile("src/cli/status/deletion-problems.ts", "src/cli/deletions.test.ts", [
+  ...inFile("src/cli/status/problems/deletions.ts", "src/cli/deletions.test.ts", [
     [
       "status-advises-despite-deleted-claims",
       "nothing but Retain",
@@ -350,7 +350,7 @@ export const mutants = [
     ],
     ["recover-asks-unchecked", "check ends confirm", "confirm().then(checked)", "confirm()"],
   ]),
-  ...inFile("src/cli/status/daemon-problems.ts", "src/cli/status/disasters.test.ts", [
+  ...inFile("src/cli/status/problems/daemons.ts", "src/cli/status/problems/disasters.test.ts", [
     [
       "status-starts-rook-during-recovery",
       "never says to start",

@@ -1,0 +1,70 @@
+import type { Ceph } from "../../../ceph/ceph.ts";
+import { isCephError } from "../../../ceph/ceph-error.ts";
+import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { type Deployment, missingRight, type Stored } from "../../../kube/index.ts";
+import { cephIdentity } from "../../../reconcile/cluster/ceph-identity.ts";
+import { type HealthFacts, observeHealth } from "../../../reconcile/health/observe.ts";
+import { type CheckFacts, observeChecks } from "../health-checks/observe.ts";
+import { type Look, read } from "../look.ts";
+import { observeUnscaled } from "../problems/crush-misfits.ts";
+
+/**
+ * `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no
+ * mons, or if the user lacks a right.
+ */
+export type CephAnswer =
+  | { readonly type: "answered"; readonly health: HealthFacts; readonly checks: CheckFacts }
+  | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
+  | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
+
+/**
+ * Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may
+ * be on a node that has just died.
+ */
+const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
+
+/** Asks Ceph through the Pods of its mons, of which `unready` are not ready. */
+export async function askCeph(
+  look: Look,
+  mons: readonly Stored<Deployment>[],
+  unready: number,
+): Promise<CephAnswer> {
+  if (mons.length === 0) return { type: "notAsked" };
+  const hasMajority = unready * 2 < mons.length;
+  const answer = await read(
+    look,
+    cephIdentity(look.kube, look.namespace, mons).then((found) => ({ found })),
+  );
+  const identity = answer?.found;
+  if (identity === undefined)
+    return hasMajority
+      ? { type: "notAsked", lacksIdentity: answer !== undefined }
+      : { type: "silent", hasMajority, words: "" };
+  let words = "";
+  for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
+    const connection = look.connector.connect(identity);
+    const ceph: Ceph = {
+      ...connection,
+      command: (command, options) => connection.command(command, { ...options, timeoutMs }),
+    };
+    try {
+      const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
+      const [checks, unscaled] = await Promise.all([
+        observeChecks(look, ceph, health),
+        observeUnscaled(ceph, health),
+      ]);
+      return { type: "answered", health, checks: { ...checks, unscaled } };
+    } catch (error) {
+      if (!isCephError(error)) throw error;
+      words = error.words;
+      const isRefused = /forbidden/i.test(words);
+      const right = isRefused
+        ? { verb: "create", resource: "pods/exec", namespace: look.namespace }
+        : missingRight(error.cause);
+      if (right === undefined) continue;
+      look.gaps.push({ right });
+      if (hasMajority) return { type: "notAsked" };
+    }
+  }
+  return { type: "silent", hasMajority, words };
+}

@@ -1,0 +1,128 @@
+// Which operator runs the cluster, and whether it works.
+
+import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import {
+  type Seen as Diagnosed,
+  deploymentTrouble,
+} from "../../../daemons/diagnosis/daemon-trouble.ts";
+import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import { timeOf } from "../../../daemons/pod/pods.ts";
+import { Deployment, Lease, Pod, type Stored } from "../../../kube/index.ts";
+import { isJackdaw, operatorName } from "../../connect.ts";
+import { type Look, read } from "../look.ts";
+import { withLastWords } from "./logs.ts";
+
+/** What shows whether the operator runs. */
+export interface OperatorObjects {
+  readonly deployment: Stored<Deployment> | undefined;
+  readonly pods: readonly Stored<Pod>[];
+  readonly lease: Stored<Lease> | undefined;
+}
+
+/**
+ * An operator. `version` is the tag of its image; undefined if that has none, or if it runs outside
+ * Kubernetes.
+ */
+export interface OperatorProgram {
+  readonly name: "Jackdaw" | "Rook";
+  readonly version: string | undefined;
+}
+
+/**
+ * Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not
+ * look.
+ */
+export type OperatorState =
+  | { readonly type: "running" | "unknown" }
+  | { readonly type: "down"; readonly trouble: Trouble };
+
+/** The fields that configure a Pod that no spec of the operator's kinds describes. */
+export const ownFields = { resources: "resources", placement: "placement" } as const;
+
+/**
+ * Milliseconds after its last renewal for which a Lease shows that its holder runs. They leave room
+ * for a wrong clock of the user.
+ */
+const leaseMs = 60_000;
+
+interface Seen {
+  readonly operator: OperatorObjects | undefined;
+  readonly now: number;
+}
+
+/** Undefined if the user may not read the operator's Deployment. */
+export async function observeOperator(
+  look: Look,
+  namespace: string,
+): Promise<OperatorObjects | undefined> {
+  const { kube } = look;
+  const [deployments, pods = [], lease] = await Promise.all([
+    read(look, kube.list(Deployment, { namespace, fields: { "metadata.name": operatorName } })),
+    read(look, kube.list(Pod, { namespace, labels: { app: operatorName } })),
+    read(look, kube.get(Lease, { namespace, name: operatorName })),
+  ]);
+  return (
+    deployments && { deployment: deployments[0], pods: await withLastWords(look, pods), lease }
+  );
+}
+
+function leaseOf({ operator, now }: Seen) {
+  const { holderIdentity: holder = "", renewTime } = operator?.lease?.spec ?? {};
+  const renewed = timeOf(renewTime);
+  const isFresh = holder !== "" && renewed !== undefined && now - renewed < leaseMs;
+  return {
+    holder,
+    renewed,
+    isFresh,
+    isHeldOutside: isFresh && !holder.startsWith(`${operatorName}-`),
+  };
+}
+
+/** Undefined if no operator is installed, or the user may not look. Rook has no Lease. */
+export function operatorProgram(seen: Seen): OperatorProgram | undefined {
+  if (leaseOf(seen).isHeldOutside) return { name: "Jackdaw", version: undefined };
+  const deployment = seen.operator?.deployment;
+  if (deployment === undefined) return undefined;
+  const [, version] =
+    /^[^@]*:v?([\w.-]+)(?:@|$)/.exec(deployment.spec?.template.spec?.containers[0]?.image ?? "") ??
+    [];
+  return { name: isJackdaw(deployment) ? "Jackdaw" : "Rook", version };
+}
+
+/** Whether Rook's operator runs the cluster, which lacks some of Jackdaw's remedies. */
+export const isRook = (seen: Seen): boolean => operatorProgram(seen)?.name === "Rook";
+
+/** The command for the operator's log. */
+export const operatorLog = ({ operatorNamespace }: { readonly operatorNamespace: string }) =>
+  command`kubectl logs -n ${operatorNamespace} deployment/${operatorName}`;
+
+/** The Lease shows an operator outside the cluster, and one that hangs. */
+export function operatorState(
+  seen: Seen & Diagnosed & { readonly operatorNamespace: string },
+): OperatorState {
+  const { deployment, pods = [], lease } = seen.operator ?? {};
+  const { holder, renewed, isFresh, isHeldOutside } = leaseOf(seen);
+  const down = (trouble: Trouble) => ({ type: "down", trouble }) as const;
+  if (isHeldOutside) return { type: "running" };
+  if (deployment === undefined)
+    return lease === undefined
+      ? { type: "unknown" }
+      : down({
+          what: "is not installed",
+          since: renewed,
+          help: "install it, as docs/install.md describes",
+        });
+  const help = [advise("see", operatorLog(seen))];
+  if ((deployment.status?.readyReplicas ?? 0) === 0)
+    return down(
+      deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? {
+        what: "is not ready",
+        since: undefined,
+        help,
+      },
+    );
+  const hangs = !isFresh && pods.some(({ metadata }) => holder.startsWith(`${metadata.name}_`));
+  return hangs
+    ? down({ what: "does not renew its Lease", since: renewed, help })
+    : { type: "running" };
+}

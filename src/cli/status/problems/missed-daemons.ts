@@ -1,0 +1,227 @@
+// Daemons whose Pods are ready, and that do not serve according to Ceph's maps.
+
+import type { CephStatus } from "../../../ceph/commands/cluster.ts";
+import { type MdsMap, takingOver } from "../../../ceph/commands/fs.ts";
+import { visible } from "../../../ceph/quote.ts";
+import { parseStamp } from "../../../ceph/stamp.ts";
+import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { labelled } from "../../../daemons/lookups.ts";
+import { timeOf } from "../../../daemons/pod/pods.ts";
+import { apps, osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
+import type { Deployment } from "../../../kube/index.ts";
+import { counted, sayAre, sayObjects } from "../../../text.ts";
+import { helpRank } from "../health-checks/cephfs-rows.ts";
+import { type Mentioned, nameOf } from "../health-checks/mentions.ts";
+import { deploymentOf, formatPlaces, podOf, type Surroundings } from "../health-checks/places.ts";
+import { helpOf, namedBy } from "../health-checks/problems.ts";
+import { offer, unsetFlags } from "../health-checks/row.ts";
+import { isMissed } from "../observe/complaints.ts";
+import { isUnready, type Observed } from "../observe.ts";
+import { helpToWait, type Problem } from "../problem.ts";
+import { daemonTopic } from "../topics.ts";
+import { faultsOf, osdWithId } from "./ceph-faults.ts";
+import { claimsOfFilesystems } from "./claims.ts";
+
+/**
+ * Milliseconds after which a daemon that Ceph misses is not just starting, or on a node whose loss
+ * Kubernetes has yet to notice.
+ */
+const lostMs = 300_000;
+/**
+ * Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its
+ * replay usually takes seconds.
+ */
+const takeoverMs = 120_000;
+/**
+ * What keeps daemons from serving although their Pods run. It explains why the operator waits for
+ * them.
+ */
+export function cephCauses(seen: Observed): Problem[] {
+  if (seen.ceph.type !== "answered") return [];
+  const around = { ...seen.ceph.checks, deployments: seen.deployments };
+  // an MDS cannot become active while its pools do not serve
+  const maps = faultsOf(seen).some(({ stopsClients }) => stopsClients)
+    ? []
+    : (around.fsMap?.filesystems ?? []);
+  return [
+    ...keptDown(seen, around),
+    ...maps.flatMap(({ mdsmap }) => rankProblems(seen, around, mdsmap)),
+  ];
+}
+
+function runs(around: Surroundings, daemon: Mentioned): boolean {
+  const deployment = deploymentOf(around, daemon);
+  return deployment !== undefined && !isUnready(deployment);
+}
+
+/** The OSDs that are down in Ceph although their Pods are ready. */
+function downButRunning(around: Surroundings): Mentioned[] {
+  return (around.osdMap?.osds ?? [])
+    .flatMap(({ osd, up }) => (up === 0 ? osdWithId(osd) : []))
+    .filter((osd) => runs(around, osd));
+}
+
+/**
+ * OSDs that the flag `noup` keeps down: that of the cluster, their own, or that of a bucket above
+ * them.
+ */
+function keptDown(seen: Observed, around: Surroundings): Problem[] {
+  const named = namedBy(seen, around);
+  const barsOf = (osd: Mentioned) => {
+    const deployment = deploymentOf(around, osd);
+    const buckets = (deployment && osdOfDeployment(deployment))?.crushLocation
+      .split(" ")
+      .map((level) => level.replace(/^.*=/, ""));
+    return named.flagged.filter(
+      ({ who, flags }) => flags.includes("noup") && (who === nameOf(osd) || buckets?.includes(who)),
+    );
+  };
+  const osds = downButRunning(around).filter(
+    (osd) => named.flags(["noup"]).length > 0 || barsOf(osd).length > 0,
+  );
+  if (osds.length === 0) return [];
+  const text = "when the maintenance is over, remove it";
+  const own = osds.flatMap(barsOf).map(({ who }) => command`ceph osd unset-group noup ${who}`);
+  return [
+    {
+      severity: "fault",
+      code: "OSDsKeptDown",
+      summary: `${sayAre(osds.map(nameOf))} kept down by the flag noup`,
+      evidence: formatPlaces(around, osds),
+      help: helpOf([unsetFlags(named, text, ["noup"]), offer(text, ...own)]),
+      explains: ["osd", "flags"],
+    },
+  ];
+}
+
+/** A rank whose MDS is not active. The checks report one without an MDS. */
+function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Problem[] {
+  const [mds] = takingOver(map);
+  if (mds === undefined) return [];
+  const daemon = { type: "mds", id: mds.name };
+  const since = parseStamp(map.modified);
+  const isStuck = seen.now - (since ?? 0) >= takeoverMs;
+  const named = {
+    ...namedBy(seen, around),
+    daemon: nameOf(daemon),
+    pod: podOf(around, daemon)?.metadata.name,
+  };
+  return [
+    {
+      severity: isStuck ? "outage" : "progress",
+      code: "RankNotActive",
+      summary: `Clients of file system ${visible(map.fs_name)} wait: the MDS of rank ${mds.rank} is in ${mds.state.replace("up:", "")}`,
+      evidence: formatPlaces(around, [daemon]),
+      since,
+      help: isStuck ? helpOf(helpRank(named)) : [helpToWait],
+      claims: isStuck ? claimsOfFilesystems(seen, [map.fs_name]) : [],
+      explains: ["mds"],
+      follows: ["mds"],
+    },
+  ];
+}
+
+/**
+ * Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach
+ * the others.
+ */
+export function lostInCeph(
+  seen: Observed,
+  around: Surroundings,
+  { quorum, quorum_names, quorum_age, osdmap }: CephStatus,
+): Problem[] {
+  const ready = (app: string) =>
+    labelled(seen.deployments, "app", app).filter((one) => !isUnready(one));
+  const lost = [
+    {
+      type: "mon",
+      noun: "mon",
+      count: ready(apps.mon).length - quorum.length,
+      since: seen.now - quorum_age * 1000,
+    },
+    {
+      type: "osd",
+      noun: "OSD",
+      count: ready(apps.osd).length - osdmap.num_up_osds,
+      since: around.osdsChangedAt ?? 0,
+    },
+  ].filter(({ count }) => count > 0);
+  if (lost.length === 0) return [];
+  const types = lost.map(({ type }) => daemonTopic(type));
+  const which = lost.map(({ count, noun }) => counted(count, noun)).join(" and ");
+  const mons = ready(apps.mon).map(({ metadata }) => ({
+    type: "mon",
+    id: metadata.labels?.["ceph_daemon_id"] ?? "",
+  }));
+  const daemons = [
+    ...mons.filter(({ id }) => !quorum_names.includes(id)),
+    ...downButRunning(around),
+  ];
+  const times = [
+    ...lost.map(({ since }) => since),
+    ...daemons.map((daemon) => availableSince(deploymentOf(around, daemon)) ?? 0),
+  ];
+  const lasts = seen.now - Math.max(...times) >= lostMs;
+  const pod = daemons.flatMap((daemon) => podOf(around, daemon)?.metadata.name ?? [])[0];
+  const help = lasts
+    ? advise(
+        "check the network, firewalls and clocks between their nodes and the others, and read a log",
+        command`kubectl logs ${pod}`,
+      )
+    : advise(
+        "Kubernetes needs about a minute to notice a lost node; to follow it",
+        command`jackdaw status --watch`,
+      );
+  return [
+    {
+      severity: lasts ? "fault" : "progress",
+      code: "DaemonNotInCeph",
+      summary: `Ceph misses ${which} that Kubernetes reports as ready`,
+      evidence: formatPlaces(around, daemons),
+      help: [help],
+      explains: types,
+      follows: types,
+    },
+  ];
+}
+
+/**
+ * The mgrs and MDSs that have long been ready for Kubernetes, and that Ceph lacks. It has no check
+ * for most standbys.
+ */
+export function unlistedProblems(
+  seen: Observed,
+  around: Surroundings,
+  { mgrmap }: CephStatus,
+): Problem[] {
+  const settled = (type: string) =>
+    labelled(seen.deployments, "app", `rook-ceph-${type}`)
+      .filter((one) => !isUnready(one) && seen.now - (availableSince(one) ?? seen.now) >= lostMs)
+      .map(({ metadata }) => ({ type, id: metadata.labels?.["ceph_daemon_id"] ?? "" }));
+  const mgrs = settled("mgr").length - Number(mgrmap.available) - mgrmap.num_standbys;
+  const mdss = settled("mds").filter(({ type, id }) =>
+    isMissed(seen.ceph, around.fsMap ?? seen.applications.fsMap, type, id),
+  );
+  const lacking = [
+    ...(mgrs > 0 ? [{ type: "mgr", which: counted(mgrs, "mgr") }] : []),
+    ...(mdss.length > 0 ? [{ type: "mds", which: sayObjects(mdss.map(nameOf)) }] : []),
+  ];
+  return lacking.map(({ type, which }) => ({
+    severity: "warning",
+    code: "DaemonNotInCeph",
+    summary: `Ceph misses ${which} that Kubernetes reports as ready`,
+    help: [
+      advise(
+        "check that their nodes reach the mons, and read their logs",
+        command`kubectl logs -l app=rook-ceph-${type} --tail=50`,
+      ),
+    ],
+    explains: [daemonTopic(type)],
+    follows: [daemonTopic(type)],
+  }));
+}
+
+const availableSince = (deployment: Deployment | undefined) =>
+  timeOf(
+    deployment?.status?.conditions?.find(({ type }) => type === "Available")?.lastTransitionTime,
+  );

@@ -1,6 +1,5 @@
 // What a StorageClass or a claim asks for, compared with what Kubernetes and Ceph have.
 
-import type { Code } from "../catalog.ts";
 import type { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
 import { filesystemIn } from "../../../ceph/commands/fs.ts";
 import { hasFlag, type PoolDetail } from "../../../ceph/commands/pool.ts";
@@ -10,6 +9,7 @@ import { hasEnded, timeOf } from "../../../daemons/pod/pods.ts";
 import { claimLabels } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
+import type { Code } from "../catalog.ts";
 import type { Observed } from "../observe.ts";
 import { type Cause, describe, formatWhere, nodeNameOf, readLog, usualSecret } from "./cause.ts";
 import { secretOf } from "./logins.ts";

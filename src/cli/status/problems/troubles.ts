@@ -1,9 +1,9 @@
 // From the troubles that the operator's diagnosis finds to problems.
 
-import type { Node, Stored } from "../../../kube/index.ts";
 import { type Advice, advise } from "../../../daemons/diagnosis/advice.ts";
 import { lastWords, remedyFor, tellingLines } from "../../../daemons/diagnosis/last-words.ts";
 import { adviceOf, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import type { Node, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
 import type { Problem } from "../problem.ts";
 import { shorten } from "../shorten.ts";
@@ -16,9 +16,7 @@ interface Troubled {
 }
 
 /** One problem for each group of troubles that differ only in names and numbers. */
-export function groupTroubles<
-  T extends Troubled
->(
+export function groupTroubles<T extends Troubled>(
   all: readonly T[],
   rest: (group: readonly T[], first: T) => Pick<Problem, "severity" | "code"> & Partial<Problem>,
 ): Problem[] {

@@ -102,7 +102,7 @@ function poolCause(
   const replicated = namesOf(1);
   const erasureCoded = namesOf(3);
   const first = `if the name is right, create a CephBlockPool with it in namespace ${namespace}`;
-  const missing = { code: "PoolMissing", what: "which Ceph does not have", first };
+  const missing = { code: "PoolMissing", what: "which Ceph does not have", first } as const;
   if (find(pool) === undefined && (pool !== undefined || topologyConstrainedPools === undefined))
     return wrongParameter(storageClass, "pool", { ...missing, choices: replicated });
   if (dataPool !== undefined && find(dataPool) === undefined)

@@ -146,7 +146,7 @@ describe("a builder", () => {
     ];
     expect(
       textOf("daemons/rollout/pod-refusal.ts").match(/apiVersion: "[^"]*",\s+kind: "\w+"/g),
-    ).toEqual(['apiVersion: "v1", kind: "Pod"']);
+    ).toEqual([expect.stringMatching(/^apiVersion: "v1",\s+kind: "Pod"$/)]);
     expect(makers.length).toBeGreaterThan(5);
     expect(makers.filter((path) => !known.includes(path))).toEqual([]);
   });

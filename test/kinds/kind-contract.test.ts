@@ -5,6 +5,7 @@ import type { KubeObject } from "../../src/kube/object.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
+import { sayObjects } from "../../src/text.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { createFixture, fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 
@@ -115,7 +116,7 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
         return;
       }
       expect(message?.split("; ").at(-1)).toBe(
-        `not yet supported and without effect: ${withoutEffect.fields}`,
+        `not yet supported and without effect: ${sayObjects(withoutEffect.fields.split(", "))}`,
       );
       expect(eventsOf("NotYetSupported")).toEqual([
         {

@@ -387,7 +387,7 @@ describe("the check of an installation", () => {
     const proposal = "the profile for small nodes has room: see docs/small-nodes.md";
     const ofChart = [
       "warning: 0 of 3 nodes have room for a mon, a mgr, an OSD and an MDS with the defaults of the chart rook-ceph-cluster, which needs 3; " +
-        "these request 3.75 CPUs and 9.7 GiB; without room: node1 (too little memory), node2 (too little memory), node3 (too little memory); " +
+        "these request 3.75 CPUs and 9.7 GiB; without room: node1 (too little memory), node2 (too little memory) and node3 (too little memory); " +
         proposal,
     ];
     expect(await withMemory("10Gi")).toEqual([]);

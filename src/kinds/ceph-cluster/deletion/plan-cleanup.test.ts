@@ -111,7 +111,7 @@ describe("the plan to delete a cluster", () => {
     [
       "starts with a Job for each node and stops all daemons",
       { deployments: [deployment("mon-a", "a")], pods: [pod("mon-a-1", "a")] },
-      { create: ["a"], stop: ["mon-a"], waiting: ["a waits for mon-a, Pod mon-a-1 to stop"] },
+      { create: ["a"], stop: ["mon-a"], waiting: ["a waits for mon-a and Pod mon-a-1 to stop"] },
     ],
     [
       "deletes nothing twice",
@@ -133,7 +133,7 @@ describe("the plan to delete a cluster", () => {
       },
       {
         start: ["cluster-cleanup-job-a"],
-        waiting: ["a has not been cleaned yet", "b waits for osd-1, Pod osd-1-1 to stop"],
+        waiting: ["a has not been cleaned yet", "b waits for osd-1 and Pod osd-1-1 to stop"],
       },
     ],
     [

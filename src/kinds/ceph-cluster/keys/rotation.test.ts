@@ -272,7 +272,7 @@ test("after an update, the status names each owner of old keys until none is lef
     await authGetOrCreate(world.ceph.admin(), user, { mon: "allow r" });
   await change(world, image("20.2.4"));
   expect(await message(world)).toContain(
-    "4 keys of daemons (client.admin, mgr.a, mon. and 1 more) have the insecure type aes: set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: 2}",
+    "4 keys of daemons (client.admin, mgr.a, mon. and osd.0) have the insecure type aes: set security.cephx.daemon to {keyRotationPolicy: KeyGeneration, keyGeneration: 2}",
   );
 
   await world.kube.mergePatch(

@@ -213,8 +213,16 @@ const ofPools: AlertCases = {
 /** Grows as long as the mgr updates its metrics. */
 const collected = 'ceph_prometheus_collect_duration_seconds_count{method="get_health"}';
 
+const fromExternalMgr = (series: SeriesValues): SeriesValues =>
+  withLabels({ cluster, job: "rook-ceph-mgr-external" }, series);
+
 const ofScrapes: AlertCases = {
   CephMgrPrometheusModuleInactive: [
+    {
+      fires: fromExternalMgr({ up: zero }),
+      silent: fromExternalMgr({ up: one }),
+      labels: { cluster },
+    },
     { fires: fromMgr({ up: zero }), silent: fromMgr({ up: one }), labels: { cluster } },
     {
       // the mgr answers, but with old values
@@ -232,6 +240,16 @@ const ofScrapes: AlertCases = {
       fires: fromExporter({ up: one }),
       silent: fromMgr({ up: one }),
       labels: { job: "rook-ceph-mgr" },
+    },
+    {
+      // the mgr of an external cluster goes away, and a local cluster has its own
+      fires: {
+        ...fromExternalMgr({ up: "1x20 _x200" }),
+        ...withLabels({ cluster: "other", job: "rook-ceph-mgr" }, { up: one }),
+      },
+      silent: fromExternalMgr({ up: one }),
+      labels: { cluster },
+      after: 60,
     },
     {
       // a second cluster has its mgr

@@ -335,7 +335,7 @@ groups:
           description: "A module of the mgr has crashed within two weeks; data is safe. List the crashes; `ceph crash info ID` shows one: `ceph crash ls-new`. When you have read them, end the warning: `ceph crash archive-all`. If it returns, disable the module in `mgr.modules` of the CephCluster; the module `rook` often causes it, and storage does not need it. `jackdaw status` shows the details."
       - alert: CephMgrPrometheusModuleInactive
         expr: |-
-          max by (cluster) (up{job="rook-ceph-mgr"}) == 0
+          max by (cluster) (up{job=~"rook-ceph-mgr(-external)?"}) == 0
           or max by (cluster) (increase(ceph_prometheus_collect_duration_seconds_count{method="get_health"}[5m])) == 0
         for: 2m
         labels:
@@ -626,8 +626,8 @@ groups:
     rules:
       - alert: PrometheusJobMissing
         expr: |-
-          absent(up{job="rook-ceph-mgr"})
-          or group by (cluster) (last_over_time(up{job="rook-ceph-mgr"}[1d])) unless on (cluster) up{job="rook-ceph-mgr"}
+          absent(up{job="rook-ceph-mgr"}) unless on () up{job="rook-ceph-mgr-external"}
+          or group by (cluster) (last_over_time(up{job=~"rook-ceph-mgr(-external)?"}[1d])) unless on (cluster) up{job=~"rook-ceph-mgr(-external)?"}
         for: 5m
         labels:
           severity: critical
@@ -635,7 +635,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.12.1
         annotations:
           summary: Prometheus does not find the mgr of a Ceph cluster
-          description: No other alert about this cluster works meanwhile. Check that `monitoring.enabled` of the CephCluster is true, that an mgr is active, and that your Prometheus selects the ServiceMonitor `rook-ceph-mgr`. After the deletion of a cluster, the alert ends within a day.
+          description: No other alert about this cluster works meanwhile. Check that `monitoring.enabled` of the CephCluster is true, that an mgr is active, and that your Prometheus selects the ServiceMonitor `rook-ceph-mgr`, or `rook-ceph-mgr-external` for an external cluster. After the deletion of a cluster, the alert ends within a day.
       - alert: PrometheusJobExporterMissing
         expr: group by (cluster) (last_over_time(up{job="rook-ceph-exporter"}[1d])) unless on (cluster) up{job="rook-ceph-exporter"} == 1
         for: 5m

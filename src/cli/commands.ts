@@ -302,8 +302,12 @@ export const commands = {
     flags: {
       ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
       name: { value: "NAME", about: "a part of the users' names; default: that namespace" },
-      pools: { value: "A,B", about: "the pools for block volumes" },
-      filesystem: { value: "NAME", about: "the file system for shared volumes" },
+      pools: { value: "A,B", about: "the pools for block volumes; default: all" },
+      filesystem: {
+        value: "NAME",
+        about: "the file system for shared volumes; it gets the subvolume group csi",
+      },
+      "storage-classes": { about: "also print a StorageClass for each of these" },
       "operator-namespace": {
         value: "NAME",
         about: "the operator's namespace in the other Kubernetes; default: rook-ceph",
@@ -319,12 +323,12 @@ export const commands = {
     examples: [
       ["export-external --pools images >external.yaml", "share a pool of a CephCluster"],
       [
-        "export-external --conf /etc/ceph/ceph.conf --pools rbd",
-        "share a pool of this machine's cluster",
+        "export-external --conf /etc/ceph/ceph.conf --pools rbd --storage-classes",
+        "share a pool of this machine's cluster, with a StorageClass",
       ],
     ],
-    run: async ({ flags }, { env, print }) =>
-      print(await (await import("./export-external/run.ts")).runExport(flags, env)),
+    run: async ({ flags }, io) =>
+      io.print(await (await import("./export-external/run.ts")).runExport(flags, io)),
   }),
 
   completion: defineCommand({

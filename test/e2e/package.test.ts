@@ -70,7 +70,10 @@ test("the package depends only on what its library and the library's types impor
   );
 
   expect(unused).toEqual([]);
-  expect((await packed.do("ls node_modules")).split("\n")).not.toContain("koffi");
+});
+
+test("the package brings koffi, without which its command cannot call librados", async () => {
+  expect((await packed.do("ls node_modules")).split("\n")).toContain("koffi");
 });
 
 test("the manual's alias passes on the flags before the command", async () => {

@@ -105,6 +105,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Uninstall: "test/e2e/charts.test.ts",
   },
   "docs/external-clusters.md": {
+    "Connect to Proxmox or cephadm": "test/e2e/long/packed-alone.test.ts", // its first block
     Connect: "test/e2e/long/external.test.ts",
   },
   "docs/troubleshooting.md": {

@@ -97,6 +97,16 @@ export function loadRados(library = "librados.so.2"): Rados {
   };
 }
 
+/** Whether this machine has both koffi and librados. */
+export function canLoadRados(): boolean {
+  try {
+    loadRados();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 function inBackground<T>(call: KoffiFunction, parameters: readonly unknown[]): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     call.async(...parameters, (error: Error | null, result: T) =>
@@ -111,7 +121,7 @@ function loadKoffi(): Koffi {
     return createRequire(import.meta.url)("koffi") as Koffi;
   } catch (cause) {
     throw new Error(
-      "cannot load the module koffi, which is required to connect to Ceph from within the cluster: run npm install koffi@2 next to the package, or set JACKDAW_CEPH_TRANSPORT=exec",
+      "cannot load the module koffi, through which the transport librados works: install the npm package with its optional dependencies, which the single program lacks, or use --ceph-transport exec",
       {
         cause,
       },
@@ -124,7 +134,7 @@ function loadLibrary(koffi: Koffi, library: string): ReturnType<Koffi["load"]> {
     return koffi.load(library);
   } catch (cause) {
     throw new Error(
-      `cannot load ${library}, which is required to connect to Ceph from within the cluster: install librados2 (Debian) or librados2.x86_64`,
+      `cannot load ${library}, which the transport librados needs: install librados2 (Debian) or librados2.x86_64`,
       {
         cause,
       },

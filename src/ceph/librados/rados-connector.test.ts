@@ -403,7 +403,7 @@ describe("the librados transport", () => {
     await expect(without.connect(identity).command({ prefix: "status" })).rejects.toMatchObject({
       code: "unreachable",
       message: expect.stringContaining(
-        "cannot load libnothere-rados.so.2, which is required to connect to Ceph from within the cluster: install librados2",
+        "cannot load libnothere-rados.so.2, which the transport librados needs: install librados2",
       ),
     });
   });

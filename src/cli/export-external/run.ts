@@ -1,12 +1,18 @@
 import { readFile } from "node:fs/promises";
 import { stringify } from "yaml";
-import type { CephConnector, CephIdentity } from "../../ceph/ceph.ts";
+import type { Ceph, CephIdentity } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
+import { CephProgramMissing, throughCephProgram } from "../../ceph/exec/ceph-program.ts";
+import { runProgram } from "../../ceph/exec/run-program.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
+import { canLoadRados } from "../../ceph/librados/koffi-rados.ts";
 import { createRadosConnector } from "../../ceph/librados/rados-connector.ts";
 import { silentLogger, systemClock } from "../../kube/index.ts";
+import { isSingleProgram } from "../../version.ts";
+import type { Io } from "../command.ts";
 import { identityIn, withKubernetes } from "../connect.ts";
-import { SettingsError, type Texts } from "../read-flags.ts";
+import { printable } from "../printable.ts";
+import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { type Export, exportCluster } from "./export-cluster.ts";
 
@@ -21,16 +27,19 @@ type Given = Texts<
   | "context"
   | "conf"
   | "keyring"
->;
-type Env = Readonly<Record<string, string | undefined>>;
+> &
+  Switches<"storage-classes">;
 
 /**
  * Runs `jackdaw export-external`. Resolves to the objects for the consumer, as YAML. The provider
- * is a CephCluster, or, with `--conf`, the cluster of this machine.
+ * is a CephCluster, or, with `--conf`, the cluster of this machine. Warnings go to `stderr`.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runExport(given: Given, env: Env): Promise<string> {
+export async function runExport(
+  given: Given,
+  { env, stderr }: Pick<Io, "env" | "stderr">,
+): Promise<string> {
   const namespace = namespaceOf("--namespace", given.namespace ?? "rook-ceph-external");
   const wanted: Export = {
     namespace,
@@ -41,21 +50,31 @@ export async function runExport(given: Given, env: Env): Promise<string> {
     name: given.name ?? namespace,
     pools: (given.pools ?? "").split(",").flatMap((pool) => pool.trim() || []),
     filesystem: given.filesystem,
+    hasStorageClasses: given["storage-classes"],
   };
   if (!/^[\w-]{1,63}$/.test(wanted.name))
     throw new SettingsError(
       `--name is "${wanted.name}"; it must have at most 63 letters, digits, hyphens and underscores`,
     );
-  if (given.conf === undefined && given.keyring === undefined)
-    return fromCephCluster(given, env, wanted);
-  return exportThrough(
-    createRadosConnector({ clock: systemClock, log: silentLogger }),
-    await identityInFiles(given),
-    wanted,
-  );
+  if (wanted.hasStorageClasses && wanted.pools.length === 0 && wanted.filesystem === undefined)
+    throw new SettingsError("--storage-classes needs --pools, --filesystem, or both");
+  const warn = (message: string) => stderr.write(`jackdaw: warning: ${printable(message)}\n`);
+  const exportAsYaml: UseCeph = async (ceph) => {
+    const objects = await exportCluster(ceph, wanted, warn).catch((cause: unknown) => {
+      throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
+    });
+    return objects
+      .map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false }))
+      .join("---\n");
+  };
+  return given.conf === undefined && given.keyring === undefined
+    ? withCephCluster(given, env, exportAsYaml)
+    : withCephOfFiles(given, exportAsYaml);
 }
 
-async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<string> {
+type UseCeph = (ceph: Ceph) => Promise<string>;
+
+async function withCephCluster(given: Given, env: Io["env"], use: UseCeph): Promise<string> {
   const namespace = namespaceOf("--from-namespace", given["from-namespace"] ?? "rook-ceph");
   return withKubernetes(given, { env }, async ({ kube, connector }) => {
     const identity = await identityIn(kube, namespace);
@@ -63,32 +82,37 @@ async function fromCephCluster(given: Given, env: Env, wanted: Export): Promise<
       throw new SettingsError(
         `namespace ${namespace} has no Ceph cluster; name another with --from-namespace, or a ceph.conf with --conf`,
       );
-    return exportThrough(connector, identity, wanted);
+    return use(connector.connect(identity));
   });
 }
 
-async function exportThrough(
-  connector: CephConnector,
-  identity: CephIdentity,
-  wanted: Export,
+/**
+ * Uses librados where that can be loaded, and otherwise the program `ceph`. The single program
+ * cannot load a library.
+ */
+async function withCephOfFiles(
+  { conf = "/etc/ceph/ceph.conf", keyring = "/etc/ceph/ceph.client.admin.keyring" }: Given,
+  use: UseCeph,
 ): Promise<string> {
+  const identity = await identityInFiles(conf, keyring);
+  if (!isSingleProgram && canLoadRados()) {
+    const connector = createRadosConnector({ clock: systemClock, log: silentLogger });
+    return use(connector.connect(identity)).finally(() => connector.close());
+  }
+  const files = { conf, keyring, user: identity.user };
   try {
-    const objects = await exportCluster(connector.connect(identity), wanted);
-    return objects
-      .map((object) => stringify(object, { version: "1.1", aliasDuplicateObjects: false }))
-      .join("---\n");
+    return await use(throughCephProgram(files, { clock: systemClock, runProgram }));
   } catch (cause) {
-    throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
-  } finally {
-    await connector.close();
+    if (!(cause instanceof CephProgramMissing)) throw cause;
+    throw new SettingsError(
+      "--conf needs the program ceph in PATH; run this command on a node of the provider, or install the package ceph-common",
+      { cause },
+    );
   }
 }
 
 /** From the files that `ceph config generate-minimal-conf` and `ceph auth get` write. */
-async function identityInFiles({
-  conf = "/etc/ceph/ceph.conf",
-  keyring = "/etc/ceph/ceph.client.admin.keyring",
-}: Given): Promise<CephIdentity> {
+async function identityInFiles(conf: string, keyring: string): Promise<CephIdentity> {
   const read = (flag: string, path: string) =>
     readFile(path, "utf8").catch((cause: NodeJS.ErrnoException) => {
       throw new SettingsError(

@@ -15,7 +15,7 @@ import { eventually } from "../support/eventually.ts";
 import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { Reader } from "../support/reader.ts";
-import { testCluster, top } from "../support/test-cluster.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 const consumer = "rook-ceph-external";
 const copies = { replicated: { size: 1, requireSafeReplicaSize: false }, failureDomain: "osd" };
@@ -83,7 +83,6 @@ describe("a second namespace that uses a CephCluster as an external cluster", ()
   test("is Connected after the output of export-external is applied", async () => {
     const reader = await Reader.create();
     const oneCluster = {
-      "npx --no jackdaw": `node '${top}/dist/main.mjs'`,
       myfs: "files",
       " --context provider": "",
       " --context consumer": "",
@@ -128,7 +127,7 @@ describe("a second namespace that uses a CephCluster as an external cluster", ()
       /not permitted/,
     );
     const volume =
-      "as cephfs-provisioner ceph fs subvolume create files one; path=$(as cephfs-provisioner ceph fs subvolume getpath files one)";
+      "as cephfs-provisioner ceph fs subvolume create files one --group_name csi; path=$(as cephfs-provisioner ceph fs subvolume getpath files one csi)";
     expect(
       await client.run(
         `${volume}; mkdir /m; as cephfs-node ceph-fuse /m -r $path >&2; echo text >/m/a; sync /m/a; cat /m/a`,

@@ -19,6 +19,8 @@ export interface CephAlone {
   readonly ceph: Ceph;
   /** The path of its network namespace, for programs that it has to reach. */
   readonly network: string;
+  /** The path of its root folder, for files that its programs have to read. */
+  readonly root: string;
   /** Runs a program next to its daemons, and gives what it printed. */
   readonly exec: (...command: string[]) => Promise<string>;
   readonly stop: () => Promise<void>;
@@ -74,6 +76,7 @@ export async function startCephAlone(
   return {
     ceph: createSessionConnector({ open, kube, clock: systemClock }).connect(identity),
     network: `${namespaces}/net`,
+    root: `/proc/${child.pid}/root/mnt/root`,
     exec: (...command) => run("nsenter", [...inside, "env", "PATH=/usr/sbin:/usr/bin", ...command]),
     stop: async () => {
       child.stdin.end();

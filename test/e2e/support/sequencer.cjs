@@ -28,6 +28,7 @@ const alone = [
   "claims-alone",
   "health-alone",
   "dashboard-alone",
+  "packed-alone",
   "fencing-alone",
   "gateways",
   "late-answer",

@@ -1,0 +1,164 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { parseAllDocuments } from "yaml";
+import { version } from "../../../src/version.ts";
+import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
+import { Demo } from "../support/demo.ts";
+import { commandsOf } from "../support/reader.ts";
+import { run } from "../support/run.ts";
+import { top } from "../support/test-cluster.ts";
+import { UserFolder } from "../support/user-folder.ts";
+
+// What users get is the installed package or the single program, and neither has the repository's
+// node_modules. So these tests run commands from both, beside the demo and on a real Ceph's node.
+
+let root: string;
+let folder: UserFolder;
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), "jackdaw-packed-"));
+  folder = await UserFolder.create(join(root, "user"));
+  await folder.do(
+    `(cd '${top}' && npm pack --pack-destination '${root}' && node tools/build.mjs --single)
+     npm install ../jackdaw-${version}.tgz
+     mkdir single && cp '${top}/build/single/jackdaw' single
+     cp '${process.execPath}' node`,
+    { seconds: 1100 },
+  );
+}, 1_200_000);
+afterAll(() => rm(root, { recursive: true, force: true }));
+
+const programs = {
+  "the package": "./node node_modules/jackdaw/dist/main.mjs",
+  "the single program": "single/jackdaw",
+};
+
+describe.each(Object.entries(programs))("beside its demo, %s", (_name, program) => {
+  let demo: Demo;
+
+  beforeAll(async () => {
+    demo = Demo.by("env", folder.argsOf(`${program} demo --nodes 1 --upgrade no`));
+    await demo.until("Ready after");
+  });
+  afterAll(() => demo.interrupt());
+
+  test.each([
+    // one node cannot hold three copies, so the exit code is not 0
+    ["jackdaw status || true", "CephCluster rook-ceph"],
+    ["jackdaw disks", "node1"],
+    ["jackdaw volumes 2>&1", /volume/i],
+    ["jackdaw plan", "The operator would change nothing."],
+    ["jackdaw check -f node_modules/jackdaw/manifests/cluster.yaml; echo passed", "passed"],
+    ["jackdaw manifests --image example.com/jackdaw:1", "kind: Deployment"],
+    ["jackdaw crds", "kind: CustomResourceDefinition"],
+    ["jackdaw rights storage", "kind: RoleBinding"],
+    ["jackdaw completion bash", "complete "],
+    ["jackdaw export-external", "name: rook-csi-rbd-node"],
+    ["jackdaw report --log-lines 0; tar -tf jackdaw-*.tar.gz; rm jackdaw-*.tar.gz", "status"],
+    [
+      `jackdaw backup --new-key key | grep -o 'age1[a-z0-9]*' >public
+       jackdaw backup --to $(head -1 public) --file saved; head -1 saved; rm key saved`,
+      "age-encryption.org",
+    ],
+  ])("runs %s", async (commands, printed) => {
+    const shell = `export KUBECONFIG='${demo.kubeconfig}'; jackdaw() { ${program} "$@"; }`;
+
+    expect(await folder.do(`${shell}\n${commands}`)).toMatch(printed);
+  });
+});
+
+/** Gives Ceph the files, pools and file system of a Proxmox node. */
+const likeProxmox = `
+  mkdir -p /etc/pve/priv /var/lib/ceph/mds/ceph-a
+  cp /etc/ceph/ceph.client.admin.keyring /etc/pve/priv
+  printf '[global]\\n\\tfsid = %s\\n\\tmon_host = 127.0.0.1\\n\\n[client]\\n\\tkeyring = %s\\n' \\
+    "$(ceph fsid)" '/etc/pve/priv/$cluster.$name.keyring' >/etc/pve/ceph.conf
+  for pool in vms kubernetes cephfs_data cephfs_metadata; do ceph osd pool create $pool; done
+  for pool in vms kubernetes; do ceph osd pool application enable $pool rbd; done
+  ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
+  ceph fs new cephfs cephfs_metadata cephfs_data
+  ceph-mds -i a
+  until ceph mds stat | grep up:active; do sleep 1; done`;
+
+interface Printed {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly data?: Readonly<Record<string, string>>;
+}
+
+describe("on a node of Proxmox", () => {
+  let provider: CephAlone;
+  const onNode = (commands: string) =>
+    provider.exec("bash", "-ec", `cd /tmp/user; PATH=$PWD/single:$PATH; ${commands}`);
+  const groups = async () => JSON.parse(await onNode("ceph fs subvolumegroup ls cephfs"));
+  const named =
+    "--conf /etc/pve/ceph.conf --pools kubernetes --filesystem cephfs --storage-classes";
+
+  beforeAll(async () => {
+    provider = await startCephAlone("rgw-alone", "sid", likeProxmox);
+    await run("cp", ["-a", folder.path, join(provider.root, "tmp")]);
+  });
+  afterAll(() => provider.stop());
+
+  test("without a pool and a file system, the command warns and creates no group", async () => {
+    const warnings = await onNode("jackdaw export-external --conf /etc/pve/ceph.conf 2>&1 >all");
+
+    expect(warnings).toMatch(/all pools.*\n.*cephfs lacks the subvolume group csi/);
+    expect(await groups()).toEqual([]);
+  });
+
+  test("the single program follows the page", async () => {
+    const [onProvider = ""] = commandsOf(
+      "docs/external-clusters.md",
+      "Connect to Proxmox or cephadm",
+    );
+
+    expect(await onNode(`exec 2>&1; ${onProvider}`)).toBe("");
+    expect(await groups()).toEqual([{ name: "csi" }]);
+    expect((await printed()).filter(({ kind }) => kind === "StorageClass")).toMatchObject([
+      { metadata: { name: "rook-ceph-external-kubernetes" }, parameters: { pool: "kubernetes" } },
+      {
+        metadata: { name: "rook-ceph-external-cephfs" },
+        parameters: { fsName: "cephfs", pool: "cephfs_data" },
+      },
+    ]);
+  });
+
+  async function printed(): Promise<Printed[]> {
+    return parseAllDocuments(await onNode("cat external.yaml")).map((each) => each.toJS());
+  }
+
+  test("the printed keys create an image and a subvolume, and cannot reach the virtual machines", async () => {
+    const objects = await printed();
+    const as = (user: string, command: string) => {
+      const { data = {} } = objects.find(({ metadata }) => metadata.name === user) ?? {};
+      const login = `--id ${atob(data["userID"] ?? "")} --key ${atob(data["userKey"] ?? "")}`;
+      return onNode(`${command} --keyring /dev/null ${login}`);
+    };
+
+    await as("rook-csi-rbd-provisioner", "rbd create kubernetes/one --size 4M");
+    await as("rook-csi-cephfs-provisioner", "ceph fs subvolume create cephfs one --group_name csi");
+    expect(await as("rook-csi-rbd-node", "rbd ls kubernetes")).toBe("one\n");
+    await expect(as("rook-csi-rbd-node", "rbd ls vms")).rejects.toThrow("not permitted");
+  });
+
+  test("the package prints the same with librados alone", async () => {
+    const command = `PATH=/nowhere ${programs["the package"]} export-external ${named}`;
+
+    expect(await onNode(command)).toBe(await onNode("cat external.yaml"));
+  });
+
+  test("the package prints the same with the program ceph alone", async () => {
+    const command = `rm -r node_modules/koffi; ${programs["the package"]} export-external ${named}`;
+
+    expect(await onNode(command)).toBe(await onNode("cat external.yaml"));
+  });
+
+  test("without either, the command says what to install", async () => {
+    await expect(onNode(`PATH=/nowhere single/jackdaw export-external ${named}`)).rejects.toThrow(
+      "--conf needs the program ceph in PATH",
+    );
+  });
+});

@@ -9,6 +9,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { deletedClaimTrouble } from "../../../daemons/rollout/deleted-claim.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import {
@@ -221,16 +222,19 @@ async function bringAbout(
       !world.unmanaged.has(`mon.${mon.id}`) &&
       (isStopped || scaledDown(found)?.by === "operator")
     ) {
+      const object = `Deployment ${names.mon(mon.id)}`;
+      const endsPod = isStopped && scaledDown(found) === undefined;
+      const ofClaim = endsPod ? await deletedClaimTrouble(act.live, found) : undefined;
+      if (ofClaim !== undefined) {
+        kept.push({ object, trouble: ofClaim });
+        continue;
+      }
       // the roll-out decides when the mon gets a new image
       const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
         isStopped,
       });
       const why = await rejectionOf(() => act.apply(Deployment, wanted));
-      if (why !== undefined)
-        kept.push({
-          object: `Deployment ${names.mon(mon.id)}`,
-          trouble: rejectionTrouble(why, monType.fields),
-        });
+      if (why !== undefined) kept.push({ object, trouble: rejectionTrouble(why, monType.fields) });
     }
   }
   kept.push(...(await ensureClaims(context, act, placed)));

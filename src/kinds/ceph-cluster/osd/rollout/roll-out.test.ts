@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { live } from "../../../../../test/support/mon-world.ts";
+import { cutPower, live } from "../../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
@@ -340,6 +340,60 @@ describe("an update of OSDs", () => {
     await live(world, 60);
 
     expect(await hanging()).toHaveLength(2);
+    expect(await messageOf(world)).toContain("OSDs updated earlier did not come back");
+  });
+
+  test.each([
+    ["long after their last update", true],
+    ["soon after their creation", false],
+  ])("is not held by OSDs with other settings that have died %s", async (_when, wereUpdated) => {
+    const ownMemory = (memory: string): CephClusterSpec => ({
+      storage: {
+        nodes: [
+          ...nodes.map((name) => ({ name, devices: [{ name: "sdb" }] })),
+          {
+            name: "node4",
+            devices: [{ name: "sdb" }, { name: "sdc" }],
+            resources: { requests: { memory } },
+          },
+        ],
+      },
+    });
+    const all = { ...devices("sdb"), node4: ["sdb", "sdc"] };
+    const world = await createSettledWorld({ nodes: 4, devices: all, spec: ownMemory("2Gi") });
+    if (wereUpdated) {
+      await edit(world, ownMemory("3Gi"));
+      await batchesUntil(world, isReady);
+      await world.clock.advance(3_600_000);
+    }
+    await cutPower(world, "node4");
+    await live(world, 60);
+    await markOsdsOut(world.ceph.admin(), [3, 4]);
+    await edit(world, moreMemory);
+
+    await live(world, 300);
+
+    const osds = await world.kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
+    const memory = osds.map(
+      ({ spec }) => spec?.template.spec?.containers[0]?.resources?.requests?.["memory"],
+    );
+    expect(memory.slice(0, 3)).toEqual(["4Gi", "4Gi", "4Gi"]);
+  });
+
+  test("stops after two OSDs also if each node has other settings", async () => {
+    const own = nodes.map((name, index) => ({
+      name,
+      devices: ["sdb", "sdc", "sdd", "sde"].map((disk) => ({ name: disk })),
+      resources: { requests: { memory: `${index + 2}Gi` } },
+    }));
+    const world = await readyCluster(["sdb", "sdc", "sdd", "sde"], { storage: { nodes: own } });
+    await world.clock.advance(3_600_000);
+    await edit(world, { annotations: { osd: { [hangsAnnotation]: "true" } } });
+
+    await live(world, 2100);
+
+    const pods = await world.kube.list(Pod);
+    expect(pods.filter(({ metadata }) => metadata.annotations?.[hangsAnnotation])).toHaveLength(2);
     expect(await messageOf(world)).toContain("OSDs updated earlier did not come back");
   });
 

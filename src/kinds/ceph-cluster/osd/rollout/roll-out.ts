@@ -234,16 +234,29 @@ async function findNeverOkToStop(
   const reasons = new Map<string, OsdHold>(
     [...lockedOut].map((daemon) => [daemon, { type: "passphrase" }]),
   );
-  // all groups count together, or a bad release would cost two OSDs of each set
-  const unproven = groupsOf(states).flatMap((alike) => (isProven(alike) ? [] : alike));
-  const away = unproven.filter(isChanged);
-  const lost = away.length < mostLost ? [] : await downWithChange(world, act, dump, away);
-  const hold = {
-    type: "othersLost",
-    lost: lost.map(({ daemon, trouble }) => ({ daemon, trouble })),
-  } as const;
-  if (lost.length >= mostLost) for (const { daemon } of unproven) reasons.set(daemon, hold);
+  const unproven = groupsOf(states).filter((alike) => !isProven(alike));
+  if (unproven.flat().filter(isChanged).length < mostLost) return reasons;
+  const lostByGroup = await Promise.all(
+    unproven.map((alike) => downWithChange(world, act, dump, alike.filter(isChanged))),
+  );
+  for (const alike of unproven) {
+    // other groups count too, or a bad release would cost two OSDs of each set. But a change may
+    // not concern them at all, so only those of their OSDs count that an update has taken down.
+    const lost = lostByGroup
+      .flat()
+      .filter(({ state, isByUpdate }) => isByUpdate || alike.includes(state))
+      .map(({ state: { daemon, trouble } }) => ({ daemon, trouble }));
+    const hold = { type: "othersLost", lost: lost.slice(0, mostNamed) } as const;
+    if (lost.length >= mostLost) for (const { daemon } of alike) reasons.set(daemon, hold);
+  }
   return reasons;
+}
+
+/** An OSD that is down, and whose Deployment is up to date. */
+interface LostOsd {
+  readonly state: DaemonState;
+  /** Whether its Deployment was ever updated, and it went down at about that time. */
+  readonly isByUpdate: boolean;
 }
 
 /**
@@ -255,7 +268,7 @@ async function downWithChange(
   act: Act,
   dump: OsdMap,
   away: readonly DaemonState[],
-): Promise<DaemonState[]> {
+): Promise<LostOsd[]> {
   const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
   const last = away
     .toSorted((a, b) => (epochs.get(b.daemon) ?? 0) - (epochs.get(a.daemon) ?? 0))
@@ -266,10 +279,16 @@ async function downWithChange(
       const made = changedAt(world, state.daemon);
       if (world.ceph === undefined || epoch === 0 || made === undefined) return [];
       const downAt = await osdMapTime(act.ceph, epoch, { signal: act.signal });
-      return downAt !== undefined && made - downAt < replacedWithinMs ? [state] : [];
+      if (downAt === undefined || made - downAt >= replacedWithinMs) return [];
+      const wasUpdated = deploymentOf(world, state.daemon)?.metadata.generation !== 1;
+      return [{ state, isByUpdate: wasUpdated && downAt - made < replacedWithinMs }];
     }),
   );
   return found.flat();
+}
+
+function deploymentOf({ deployments }: World, daemon: string): Stored<Deployment> | undefined {
+  return named(deployments, names.osd(Number(daemon.slice("osd.".length))))[0];
 }
 
 /** The OSD's Pods that are not terminating. */
@@ -285,7 +304,7 @@ function podsOf({ pods }: World, daemon: string): Stored<Pod>[] {
  * a user may have replaced it since.
  */
 function changedAt(world: World, daemon: string): number | undefined {
-  const [deployment] = named(world.deployments, names.osd(Number(daemon.slice("osd.".length))));
+  const deployment = deploymentOf(world, daemon);
   const created = podsOf(world, daemon).map(({ metadata }) => timeOf(metadata.creationTimestamp));
   const times = [appliedAt(deployment), ...created].filter((at) => at !== undefined);
   return times.length === 0 ? undefined : Math.min(...times);

@@ -12,6 +12,7 @@ import {
   type PodDisruptionBudget,
   type Stored,
 } from "../../kube/index.ts";
+import { type NfsServer, serverOf } from "./nfs-servers.ts";
 import type { Seen, SeenCluster } from "./observe.ts";
 import { type Lacks, recordIn, type ShutdownRecord } from "./record.ts";
 
@@ -52,6 +53,8 @@ export interface Plan {
   readonly tolerant: readonly Stored<Pod>[];
   /** The Pods to evict. */
   readonly leaving: readonly Stored<Pod>[];
+  /** Those of them that are evicted only later, because others still mount them by NFS. */
+  readonly deferred: readonly Stored<Pod>[];
   /** Those of them that no controller would create again. */
   readonly unowned: readonly Stored<Pod>[];
   /** The budgets that would refuse one of the evictions. */
@@ -102,6 +105,7 @@ export function decideShutdown(seen: Seen, { returning, created }: Memory): Plan
         : seen.nodes.filter((node) => node.spec?.unschedulable !== true || !hasTaint(node)),
     tolerant,
     leaving,
+    deferred: neededServers(seen, users).filter((pod) => leaving.includes(pod)),
     unowned: leaving.filter((pod) => controllerOf(pod) === undefined),
     budgets: refusingBudgets(seen.budgets, leaving),
     users,
@@ -157,6 +161,7 @@ function usersIn({ nodes, pods, clusters }: Seen, returning: ReadonlySet<string>
     claimPathOf,
   );
   const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
+  const nfsServers = clusters.flatMap((cluster) => cluster.nfsServers);
   const whyStays = (pod: Stored<Pod>, node: Node): User["stays"] => {
     if (!isNodeReady(node)) return "lostNode";
     // the volumes of other applications may need it to unmount
@@ -174,14 +179,27 @@ function usersIn({ nodes, pods, clusters }: Seen, returning: ReadonlySet<string>
     const volumes = claimsOf(pod).flatMap(
       ({ path }) => byClaim.get(path)?.filter(({ status }) => status?.phase !== "Released") ?? [],
     );
-    const mountsNfs =
-      pod.spec?.volumes?.some(({ nfs }) =>
-        clusters.some(({ isNfsServer }) => isNfsServer(nfs?.server)),
-      ) === true;
+    const mountsNfs = nfsServers.some((server) => mounts({ pod, volumes }, server));
     return node === undefined || (volumes.length === 0 && !mountsNfs)
       ? []
       : { pod, node, volumes, stays: whyStays(pod, node) };
   });
+}
+
+/** Whether a Pod mounts this NFS server, by itself or through one of its volumes. */
+function mounts({ pod, volumes }: Pick<User, "pod" | "volumes">, server: NfsServer): boolean {
+  const inline = pod.spec?.volumes?.map(({ nfs }) => nfs?.server) ?? [];
+  return [...inline, ...volumes.map(serverOf)].some(server.hasAddress);
+}
+
+/** The Pods of the NFS servers whose clients have yet to end. A client that stays holds none. */
+function neededServers({ clusters }: Seen, users: readonly User[]): Stored<Pod>[] {
+  const ending = users.filter(({ stays }) => stays === undefined);
+  const isNeeded = (server: NfsServer) =>
+    ending.some((user) => !server.pods.includes(user.pod) && mounts(user, server));
+  return clusters
+    .flatMap(({ nfsServers }) => nfsServers.filter(isNeeded))
+    .flatMap(({ pods }) => pods);
 }
 
 /**

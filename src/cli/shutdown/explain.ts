@@ -32,7 +32,7 @@ export const saySilent = ({ namespace }: Home, words: string): string =>
   `Ceph in ${namespace} does not answer: ${words}`;
 
 /** What the command will do, and what it cannot. */
-export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string[] {
+export function explainPlan({ clusters, nodes, pods, knowsServices }: Seen, plan: Plan): string[] {
   const toCordon = plan.open.filter(({ spec }) => spec?.unschedulable !== true);
   const steps = [
     `make the operator leave Ceph in ${sayObjects(clusters.map(({ namespace }) => namespace))} alone`,
@@ -67,6 +67,16 @@ export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string
           "Ceph does not know the clients of its NFS servers: stop those outside Kubernetes yourself",
         ]
       : []),
+    ...(plan.deferred.length === 0
+      ? []
+      : [
+          `the command evicts ${sayAll("Pod", plan.deferred)} last, because other Pods mount NFS from there`,
+        ]),
+    ...(knowsServices
+      ? []
+      : [
+          "without the right to list all Services, the command cannot find applications that export a volume by NFS: stop their clients yourself",
+        ]),
     ...explainStaying(plan.users),
     ...explainClaims(clusters),
   ];
@@ -76,6 +86,14 @@ export function explainPlan({ clusters, nodes, pods }: Seen, plan: Plan): string
     ...plan.leaving.map((pod) => `      ${pathOf(pod)}`).sort(),
     "  - wait until all volumes are unmounted",
     ...notes.map((note) => `Note: ${note}.`),
+  ];
+}
+
+/** The note on webhooks that must answer before a node can be uncordoned. */
+export function explainWebhooks(webhooks: readonly string[]): string[] {
+  if (webhooks.length === 0) return [];
+  return [
+    `Note: no node can be uncordoned while ${plural(webhooks.length, "webhook")} ${sayObjects(webhooks, 10)} cannot answer, and the cordon may keep the Pods of a webhook from starting; let them tolerate every taint, or set failurePolicy to Ignore until the start has ended.`,
   ];
 }
 

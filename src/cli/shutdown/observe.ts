@@ -1,6 +1,5 @@
 import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { nfsApp } from "../../api/ceph-nfs/ceph-nfs.ts";
-import { listIfInstalled } from "../../api/if-installed.ts";
+import { listIfInstalled, unlessKubeError } from "../../api/if-installed.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
@@ -12,7 +11,6 @@ import { currentPgs } from "../../ceph/commands/pg.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { hasClusterId, idsOf } from "../../csi/observe/volumes.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
-import { appOf } from "../../daemons/labels.ts";
 import { names } from "../../daemons/names.ts";
 import { hasEnded } from "../../daemons/pod/pods.ts";
 import {
@@ -28,6 +26,7 @@ import {
 } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
 import { type DeletedClaims, observeDeletedClaims } from "../deletions.ts";
+import { type NfsServer, serverOf, serverOfCeph, serversOnVolumes } from "./nfs-servers.ts";
 import type { Lacks } from "./record.ts";
 import type { Tools } from "./tools.ts";
 
@@ -65,8 +64,8 @@ export interface SeenCluster extends Home {
   readonly volumes: readonly Stored<PersistentVolume>[];
   /** A node that shuts down ends the Pods that keep these claims. */
   readonly claims: DeletedClaims;
-  /** Whether an address or a name is that of one of its NFS servers. */
-  readonly isNfsServer: (server: string | undefined) => boolean;
+  /** Those of its CephNFS objects, and the applications that export one of its volumes. */
+  readonly nfsServers: readonly NfsServer[];
 }
 
 /** All that a shutdown concerns. The nodes go off for all clusters at once. */
@@ -75,6 +74,8 @@ export interface Seen {
   /** Those of all namespaces that have not ended. */
   readonly pods: readonly Stored<Pod>[];
   readonly budgets: readonly Stored<PodDisruptionBudget>[];
+  /** False if the user may not list the Services of all namespaces. */
+  readonly knowsServices: boolean;
   readonly clusters: readonly SeenCluster[];
 }
 
@@ -102,61 +103,36 @@ export async function observe(tools: Tools): Promise<Seen> {
   // begun
   const nodes = await kube.list(Node);
   const homes = await observeHomes(tools);
-  const [pods, budgets, allVolumes, profiles] = await Promise.all([
+  const [pods, budgets, allVolumes, profiles, services] = await Promise.all([
     kube.list({ ...Pod, keepsManagers: true }),
     kube.list(PodDisruptionBudget),
     kube.list(PersistentVolume),
     listIfInstalled(kube, ClientProfile),
+    unlessKubeError(kube.list(Service), "forbidden"),
   ]);
+  const living = pods.filter((pod) => !hasEnded(pod));
   const clusters = homes.map(async (home): Promise<SeenCluster> => {
-    const ids = idsOf(home.namespace, profiles);
-    const isNfsServer = nfsServersOf(
-      home.namespace,
-      await kube.list(Service, { namespace: home.namespace }),
-      pods,
-    );
-    const isOnNfs = ({ spec }: PersistentVolume) =>
-      isNfsServer(spec?.nfs?.server ?? spec?.csi?.volumeAttributes?.["server"]);
-    const volumes = allVolumes.filter((volume) => hasClusterId(volume, ids) || isOnNfs(volume));
-    const claims = await observeDeletedClaims(kube, home.namespace);
-    return { ...home, profiles, volumes, claims, isNfsServer, state: await askCeph(tools, home) };
+    const { namespace } = home;
+    const ids = idsOf(namespace, profiles);
+    const ofDrivers = allVolumes.filter((volume) => hasClusterId(volume, ids));
+    const near = await kube.list(Service, { namespace });
+    const nfsServers = [
+      serverOfCeph(namespace, near, living),
+      ...serversOnVolumes(ofDrivers, services ?? near, living),
+    ];
+    const isOnNfs = (volume: PersistentVolume) =>
+      nfsServers.some(({ hasAddress }) => hasAddress(serverOf(volume)));
+    const volumes = [...new Set([...ofDrivers, ...allVolumes.filter(isOnNfs)])];
+    const claims = await observeDeletedClaims(kube, namespace);
+    return { ...home, profiles, volumes, claims, nfsServers, state: await askCeph(tools, home) };
   });
   return {
     nodes,
-    pods: pods.filter((pod) => !hasEnded(pod)),
+    pods: living,
     budgets,
+    knowsServices: services !== undefined,
     clusters: await Promise.all(clusters),
   };
-}
-
-/** The Services include those that a user has added, such as a load balancer. */
-function nfsServersOf(
-  namespace: string,
-  all: readonly Stored<Service>[],
-  pods: readonly Pod[],
-): SeenCluster["isNfsServer"] {
-  const services = all.filter(({ spec }) => spec?.selector?.["app"] === nfsApp);
-  const servers = pods.filter(
-    (pod) => pod.metadata.namespace === namespace && appOf(pod) === nfsApp && !hasEnded(pod),
-  );
-  const addresses = new Set([
-    ...services.flatMap(({ spec }) => [
-      spec?.clusterIP,
-      ...(spec?.clusterIPs ?? []),
-      ...(spec?.externalIPs ?? []),
-    ]),
-    ...services
-      .flatMap(({ status }) => status?.loadBalancer?.ingress ?? [])
-      .flatMap(({ ip, hostname }) => [ip, hostname]),
-    ...servers.map(({ status }) => status?.podIP),
-  ]);
-  const hasName = (server: string) =>
-    services.some(
-      ({ metadata: { name } }) =>
-        server === name || `${server}.`.startsWith(`${name}.${namespace}.`),
-    );
-  return (server) =>
-    server !== undefined && (addresses.has(server.replaceAll(/[[\]]/g, "")) || hasName(server));
 }
 
 /** Asks the Ceph of a namespace what it lacks. */

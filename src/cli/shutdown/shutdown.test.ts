@@ -36,6 +36,7 @@ import {
   PodDisruptionBudget,
   type PodSpec,
   Service,
+  ValidatingWebhookConfiguration,
 } from "../../kube/index.ts";
 import { shutDown } from "./shutdown.ts";
 import { start } from "./start.ts";
@@ -417,6 +418,86 @@ describe("a shutdown", () => {
       expect.stringMatching(
         /^Waiting: NFS is still mounted for Pods shop\/address-\S+ and shop\/named-/,
       ),
+    );
+  });
+
+  test("evicts an application that exports its volume by NFS only after its clients have ended", async () => {
+    const scene = await shutdownScene();
+    const { user, world } = scene;
+    const { spec } = user.create(Service, {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { namespace: "shop", name: "nfs" },
+      spec: { selector: { app: "db" }, ports: [{ port: 2049 }] },
+    });
+    const volumes = [{ name: "data", nfs: { server: spec?.clusterIP ?? "", path: "/" } }];
+    user.create(Deployment, application("client", podSpecWith("db", { volumes })));
+    await world.clock.advance(10_000);
+    const serverLeftFirst: boolean[] = [];
+    const each = () => {
+      const onNodes = user.list(Pod, "shop").filter((pod) => pod.spec?.nodeName !== undefined);
+      const hasClient = onNodes.some(({ metadata }) => metadata.labels?.["app"] === "client");
+      serverLeftFirst.push(hasClient && scene.writes.includes("evict db"));
+    };
+
+    expect([await scene.shutdown({ each }), await stateOf(scene)]).toEqual([0, down]);
+
+    expect(serverLeftFirst).not.toContain(true);
+    expect(scene.writes.filter((write) => /^evict (db|client)/.test(write))).toEqual([
+      "evict client",
+      "evict db",
+    ]);
+    expect(scene.said).toContainEqual(expect.stringMatching(/evicts Pod shop\/db-\S+ last/));
+  });
+
+  test("works with an account that may list neither all Services nor webhooks, and says so", async () => {
+    const scene = await shutdownScene();
+    const tools = toolsIn(scene.world, (line) => void scene.said.push(line));
+    const list: typeof tools.kube.list = (kind, where) =>
+      /^Service$|Webhook/.test(kind.kind) && where?.namespace === undefined
+        ? Promise.reject(new KubeError("forbidden", "no right"))
+        : tools.kube.list(kind, where);
+    const options = { timeoutMs: 40_000, isForced: false, ignoresBudgets: false, isDryRun: true };
+
+    const code = await shutDown(
+      { ...tools, kube: { ...tools.kube, list }, confirm: async () => true },
+      options,
+    );
+
+    expect([code, scene.said.at(-1)]).toEqual([0, expect.stringContaining("list all Services")]);
+  });
+
+  test("names the webhooks that could keep the start from uncordoning", async () => {
+    const scene = await shutdownScene();
+    const webhook = (name: string, resource: string, more: object = {}) => ({
+      name: `${name}.example.com`,
+      admissionReviewVersions: ["v1"],
+      sideEffects: "None",
+      clientConfig: { service: { namespace: "shop", name } },
+      rules: [
+        { apiGroups: [""], apiVersions: ["v1"], resources: [resource], operations: ["UPDATE"] },
+      ],
+      ...more,
+    });
+    const webhooks = [
+      webhook("nodes", "nodes"),
+      webhook("all", "*"),
+      webhook("pods", "pods"),
+      webhook("lenient", "nodes", { failurePolicy: "Ignore" }),
+      webhook("outside", "nodes", { clientConfig: { url: "https://policy.example.com" } }),
+    ];
+    const { apiVersion, kind } = ValidatingWebhookConfiguration;
+    scene.user.create(ValidatingWebhookConfiguration, {
+      apiVersion,
+      kind,
+      metadata: { name: "policies" },
+      webhooks,
+    });
+
+    await scene.shutdown({ isDryRun: true });
+
+    expect(scene.said.at(-1)).toContain(
+      "while webhooks nodes.example.com and all.example.com cannot",
     );
   });
 

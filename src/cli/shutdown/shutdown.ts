@@ -33,9 +33,11 @@ import {
   explainStaying,
   explainUnconfirmed,
   explainUses,
+  explainWebhooks,
   sayAll,
   saySilent,
 } from "./explain.ts";
+import { webhooksOnNodes } from "./node-webhooks.ts";
 import { type Home, observe, observeHomes, type Seen } from "./observe.ts";
 import { observeClients } from "./observe-clients.ts";
 import { recordIn, writeRecord } from "./record.ts";
@@ -89,14 +91,15 @@ export async function shutDown(
   };
   const timeIsUp = `the time is up after ${options.timeoutMs / 1000} s`;
   const deadline = clock.now() + options.timeoutMs;
-  const first = await observeInTime(run);
-  if (first === undefined) return giveUp(run, `${timeIsUp}, and nothing was changed`);
+  const look = await observeInTime(run);
+  if (look === undefined) return giveUp(run, `${timeIsUp}, and nothing was changed`);
+  const { seen: first, webhooks } = look;
   // the time of the question does not count
   const leftMs = deadline - clock.now();
   if (first.clusters.length === 0)
     throw new SettingsError("there is no CephCluster in this Kubernetes");
   const plan = decideShutdown(first, memoryOf(run));
-  for (const line of explainPlan(first, plan)) say(line);
+  for (const line of [...explainPlan(first, plan), ...explainWebhooks(webhooks)]) say(line);
   const obstacles = obstaclesTo(run, plan);
   if (obstacles.length > 0)
     throw new SettingsError(`nothing was changed: ${obstacles.join("; and ")}`);
@@ -143,11 +146,17 @@ export async function shutDown(
   return exits.done;
 }
 
-/** The first look; undefined if the API server gives none in time. */
-async function observeInTime(run: Run): Promise<Seen | undefined> {
-  const looks: Seen[] = [];
+interface FirstLook {
+  readonly seen: Seen;
+  readonly webhooks: readonly string[];
+}
+
+/** Undefined if the API server gives no answer in time. */
+async function observeInTime(run: Run): Promise<FirstLook | undefined> {
+  const looks: FirstLook[] = [];
   await repeat(run, run.timeoutMs, async () => {
-    looks.push(await observe(run));
+    const [seen, webhooks] = await Promise.all([observe(run), webhooksOnNodes(run.kube)]);
+    looks.push({ seen, webhooks });
     return [];
   });
   return looks[0];
@@ -210,9 +219,8 @@ async function act(run: Run, seen: Seen, plan: Plan): Promise<string[]> {
     if (failure !== undefined) waits.push(failure.message);
   }
   await mapSomeAtOnce(plan.open, (node) => close(run, node, plan.tolerant.length > 0));
-  const allowed = run.isForced
-    ? plan.leaving
-    : plan.leaving.filter((pod) => !plan.unowned.includes(pod));
+  const due = plan.leaving.filter((pod) => !plan.deferred.includes(pod));
+  const allowed = run.isForced ? due : due.filter((pod) => !plan.unowned.includes(pod));
   const refusals = await mapSomeAtOnce(allowed, (pod) => stop(run, pod));
   for (const line of new Set(
     allowed.filter((_, index) => refusals[index] === undefined).map(lineOf),

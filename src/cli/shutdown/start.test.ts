@@ -18,7 +18,7 @@ import {
   toolsIn,
   up,
 } from "../../../test/support/shutdown-scene.ts";
-import type { KubeObject } from "../../kube/index.ts";
+import { KubeError, type KubeObject, Node } from "../../kube/index.ts";
 import { shutDown } from "./shutdown.ts";
 import { start } from "./start.ts";
 
@@ -50,6 +50,25 @@ describe("a start", () => {
       ["noout"],
     ]);
     expect([await scene.start({ isForced: true }), await afterStart(scene)]).toEqual([0, up]);
+  });
+
+  test("uncordons although a webhook fails the writes of its record until a node takes Pods", async () => {
+    const scene = await shutdownScene();
+    await scene.shutdown();
+    const tools = toolsIn(scene.world);
+    const isCordoned = () => scene.user.list(Node).every(({ spec }) => spec?.unschedulable);
+    const mergePatch: typeof tools.kube.mergePatch = (kind, ...call) =>
+      kind.kind === "ConfigMap" && isCordoned()
+        ? Promise.reject(new KubeError("serverError", "failed calling webhook"))
+        : tools.kube.mergePatch(kind, ...call);
+
+    const run = start(
+      { ...tools, kube: { ...tools.kube, mergePatch } },
+      { timeoutMs: 30_000, isForced: false },
+    );
+    await scene.world.clock.advance(31_000);
+
+    expect([await run, await afterStart(scene)]).toEqual([0, up]);
   });
 
   test("believes no map of the mons until the mgr itself shows the PGs as active", async () => {

@@ -45,11 +45,10 @@ export async function start(tools: Tools, { timeoutMs, isForced }: StartOptions)
       )
     )
       throw new SettingsError("the start has ended: jackdaw shutdown has begun again");
-    const homes = await change(tools, found, { phase: "starting" });
+    const homes = await begin(tools, found);
     for (const { namespace } of homes) begun.add(namespace);
     // Ceph's Pods, and all that they need, may wait for a node
-    if (homes.length > 0)
-      await openNodes(tools, new Set(homes.flatMap(({ record }) => recordIn(record).nodes)));
+    if (homes.length > 0) await openNodes(tools, homes);
     // from now on a cordon is a person's, also for the next run
     const opened = await change(tools, homes, { nodes: [] });
     return (await Promise.all(opened.map((home) => finish(tools, home, isForced)))).flat();
@@ -91,6 +90,20 @@ function whileServerStarts(
   };
 }
 
+/**
+ * Notes in the records that the start has begun. The API server fails that write while a webhook
+ * for ConfigMaps does not answer, and the Pods of the webhook may wait for a node. So the nodes are
+ * then opened first; a shutdown that still runs cordons them again.
+ */
+async function begin(tools: Tools, homes: readonly ShutHome[]): Promise<ShutHome[]> {
+  try {
+    return await change(tools, homes, { phase: "starting" });
+  } catch (error) {
+    if (isKubeError(error, "serverError")) await openNodes(tools, homes);
+    throw error;
+  }
+}
+
 /** Gives the records these values, unless they have them. */
 function change(
   { kube }: Tools,
@@ -107,7 +120,8 @@ function change(
   });
 }
 
-async function openNodes({ kube, say }: Tools, cordoned: ReadonlySet<string>): Promise<void> {
+async function openNodes({ kube, say }: Tools, homes: readonly ShutHome[]): Promise<void> {
+  const cordoned = new Set(homes.flatMap(({ record }) => recordIn(record).nodes));
   const isOurs = ({ metadata, spec }: Stored<Node>) =>
     cordoned.has(metadata.name) && spec?.unschedulable === true;
   const nodes = (await kube.list(Node)).filter((node) => isOurs(node) || hasTaint(node));

@@ -1,5 +1,5 @@
 const test = "src/cli/shutdown/shutdown.test.ts";
-const ofStart = ["second shutdown", "believes no map"];
+const ofStart = ["second shutdown", "believes no map", "although a webhook"];
 
 const mutant = (file, name, what, find, put, named) => ({
   name: `shutdown-${name}`,
@@ -49,8 +49,8 @@ export const mutants = [
     "shutdown",
     "ends-bare-pods",
     "a Pod without a controller ends unasked",
-    "run.isForced ? plan.leaving",
-    "true ? plan.leaving",
+    "run.isForced ? due",
+    "true ? due",
     "without a controller",
   ),
   mutant(
@@ -180,6 +180,22 @@ export const mutants = [
     "begun.has(namespace) && ",
     "false && ",
     "later command",
+  ),
+  mutant(
+    "start",
+    "waits-for-webhook",
+    "the nodes stay cordoned for a webhook that needs one",
+    'isKubeError(error, "serverError")',
+    "false",
+    "although a webhook",
+  ),
+  mutant(
+    "shutdown",
+    "ends-nfs-server-first",
+    "an NFS server ends under its clients",
+    "!plan.deferred.includes(pod)",
+    "true",
+    "exports its volume",
   ),
   mutant("decide", "misses-nfs", "a Pod that mounts NFS itself stays", " && !mountsNfs", "", "NFS"),
   mutant(

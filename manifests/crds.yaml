@@ -5075,7 +5075,7 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 info:
                   type: object
-                  description: Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).
+                  description: Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), the first of several data pools (`firstDataPool`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).
                   nullable: true
                   additionalProperties:
                     type: string

@@ -133,7 +133,7 @@ export const filesystemStatus = z
     info: z
       .record(z.string(), z.string())
       .describe(
-        "Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).",
+        "Active MDSs by rank (`active`), standby MDSs (`standby`), the ID of the file system (`id`), the first of several data pools (`firstDataPool`), and the Secret with its token (`fsMirrorBootstrapPeerSecretName`).",
       )
       .nullable()
       .optional(),

@@ -33,6 +33,10 @@ export type FilesystemFact =
   | { readonly type: "otherPools"; readonly metadata: string; readonly data: readonly string[] }
   /** Its metadata pool, or its first data pool, is not in the spec. */
   | { readonly type: "otherMetadataPool" | "otherFirstPool"; readonly pool: string }
+  /** Its first data pool is in the spec, but after another one. */
+  | { readonly type: "reorderedPools"; readonly pool: string }
+  /** As `metadataLeft`, but the spec does not begin with the oldest of its data pools. */
+  | { readonly type: "firstPoolInDoubt"; readonly oldest: string }
   /** Names of data pools that are missing in the spec. */
   | { readonly type: "morePools"; readonly pools: readonly string[] }
   /** A user has taken it from its MDSs; `how` says how. */
@@ -63,6 +67,8 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `Pool ${fact.pool} already exists and belongs to ${fact.of}; choose another pool name in the spec`;
     case "metadataLeft":
       return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}; to get its files back, run ${[`ceph fs new ${name} ${metadataPoolOf(filesystem)} ${dataPoolsOf(filesystem)[0]} --force --recover`, ...fact.more.map(untagging), `ceph fs set ${name} joinable true`].map((command) => `"${command}"`).join(", then ")}; read "Get a file system back" in docs/disasters.md first, because a missing --recover loses them; for an empty file system, give the pools other names in the spec`;
+    case "firstPoolInDoubt":
+      return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}, which needs its former first data pool: spec.dataPools begins with ${dataPoolsOf(filesystem)[0]}, but the oldest data pool is ${fact.oldest}; to get its files back, follow "Get a file system back" in docs/disasters.md with the pool that it was created with; for an empty file system, give the pools other names in the spec`;
     case "tagsLeft":
       return `Ceph does not add data pools that an earlier file system ${name} had; to add them with their data, run ${fact.more.map((pool) => `"${untagging(pool)}"`).join(", then ")}`;
     case "otherPools":
@@ -71,6 +77,8 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `spec.metadataPool has no effect, because it names pool ${metadataPoolOf(filesystem)}, and Ceph cannot replace the metadata pool ${fact.pool}; name that pool in the spec`;
     case "otherFirstPool":
       return `the first data pool ${fact.pool} is not in the spec, and stays: Ceph cannot remove it, and uses it for files without another layout; to manage it, add it to spec.dataPools`;
+    case "reorderedPools":
+      return `the first data pool stays ${fact.pool}, although spec.dataPools begins with ${dataPoolsOf(filesystem)[0]}: Ceph cannot change it; list it first, so that the spec tells a recovery the right pool`;
     case "morePools":
       return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to manage them, add them to spec.dataPools`;
     case "takenAway":

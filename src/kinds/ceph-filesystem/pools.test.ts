@@ -50,9 +50,12 @@ describe("a file system whose pools differ from its spec, as Rook leaves it when
     });
   });
 
-  test("is Ready with its data pools in another order", async () => {
+  test("is Ready with its data pools in another order, and says which one stays the first", async () => {
     expect(await after({ dataPools: [named("replicated"), named("data0")] })).toMatchObject({
-      ready: { status: "True", message: expect.not.stringContaining("pool") },
+      ready: {
+        status: "True",
+        message: expect.stringContaining("the first data pool stays myfs-data0, although"),
+      },
       created: [],
     });
   });
@@ -107,6 +110,13 @@ test("a CephFilesystem on the pools of an earlier file system says how to get th
   expect((await readyAfter(create()))?.message).toContain(
     `myfs myfs-metadata myfs-first --force --recover", then ${untag}, then`,
   );
+
+  const reordered = { dataPools: [named("more"), named("first")] };
+  const inDoubt = await readyAfter(kube.mergePatch(CephFilesystem, key, { spec: reordered }));
+  expect(inDoubt?.message).toContain(
+    "begins with myfs-more, but the oldest data pool is myfs-first",
+  );
+  expect(inDoubt?.message).not.toContain("fs new");
 
   const anew = { metadataPool: named("anew"), dataPools: [named("new"), named("more")] };
   expect(await readyAfter(kube.mergePatch(CephFilesystem, key, { spec: anew }))).toMatchObject({

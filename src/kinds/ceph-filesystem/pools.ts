@@ -21,21 +21,29 @@ import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/o
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainFilesystem, type FilesystemFact } from "./explain.ts";
+import { oldestDataPool } from "./first-data-pool.ts";
 import type { View, World } from "./observe.ts";
 import { poolsOfOthers } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<FilesystemReason>;
 
-/**
- * Reconciles the pools and the file system on them. Finds the file system as it is now, if this
- * step has changed it.
- */
+/** What the step has found out about the file system. */
+interface Found {
+  /** As it is now, if the step has changed it. */
+  readonly changed: Filesystem | undefined;
+  /** The name of the data pool that it was created with, if it has several. */
+  readonly firstDataPool: string | undefined;
+}
+
+const erasureCoded = 3;
+
+/** Reconciles the pools and the file system on them. */
 export async function ensurePools(
   world: World,
   act: Act,
   view: View,
-): Promise<Outcome | StepResult<Filesystem, FilesystemReason>> {
+): Promise<Outcome | StepResult<Found, FilesystemReason>> {
   const { object } = world;
   // a spec without data pools adopts an existing file system, whose pools stay unmanaged
   if (dataPoolsOf(object).length === 0) return done;
@@ -75,10 +83,13 @@ export async function ensurePools(
     return {
       ...resultOf(...outcomes),
       remarks: [...found.flatMap(({ remarks }) => remarks), ...beyond],
-      found:
-        used === undefined || more.length > 0
-          ? filesystemIn(await fsDump(act.ceph), nameOf(object))
-          : undefined,
+      found: {
+        changed:
+          used === undefined || more.length > 0
+            ? filesystemIn(await fsDump(act.ceph), nameOf(object))
+            : undefined,
+        firstDataPool: has.length + more.length > 1 ? has[0] : undefined,
+      },
     };
   } catch (error) {
     if (!isCephError(error, "EINVAL", "EPERM")) throw error;
@@ -112,9 +123,19 @@ function leftOfEarlier(
   const has = used?.data ?? dataPoolsOf(object).slice(0, 1);
   const more = dataPoolsOf(object).filter((pool) => !has.includes(pool) && hasTag("data", pool));
   if (used !== undefined) return more.length > 0 ? { type: "tagsLeft", more } : undefined;
-  return hasTag("metadata", metadataPoolOf(object)) && words.includes("contains some objects")
-    ? { type: "metadataLeft", more }
-    : undefined;
+  if (!hasTag("metadata", metadataPoolOf(object)) || !words.includes("contains some objects"))
+    return undefined;
+  const tagged = pools
+    .filter(({ pool_name }) => hasTag("data", pool_name))
+    .map(({ pool_name: name, pool_id, pool, type }) => ({
+      name,
+      id: pool_id ?? pool,
+      isErasureCoded: type === erasureCoded,
+    }));
+  const oldest = oldestDataPool(tagged);
+  if (oldest === undefined || oldest === dataPoolsOf(object)[0])
+    return { type: "metadataLeft", more };
+  return { type: "firstPoolInDoubt", oldest };
 }
 
 /** The pools of the file system in Ceph, and those in its spec. */
@@ -140,7 +161,9 @@ function poolsOf({ mdsmap }: Filesystem, pools: readonly PoolDetail[]): UsedPool
   return { metadata: nameOfPool(mdsmap.metadata_pool), data: mdsmap.data_pools.map(nameOfPool) };
 }
 
-/** The pools that the file system uses although the spec does not name them. */
+/**
+ * The pools that the file system uses although the spec does not name them, or in another order.
+ */
 function beyondSpec(object: CephFilesystem, { metadata, data }: UsedPools): FilesystemFact[] {
   const isMore = (pool: string) => !dataPoolsOf(object).includes(pool);
   const more = data.slice(1).filter(isMore);
@@ -150,7 +173,8 @@ function beyondSpec(object: CephFilesystem, { metadata, data }: UsedPools): File
       : [{ type: "otherMetadataPool", pool: metadata } as const]),
     ...data
       .slice(0, 1)
-      .flatMap((pool) => (isMore(pool) ? [{ type: "otherFirstPool", pool } as const] : [])),
+      .filter((pool) => pool !== dataPoolsOf(object)[0])
+      .map((pool) => ({ type: isMore(pool) ? "otherFirstPool" : "reorderedPools", pool }) as const),
     ...(more.length === 0 ? [] : [{ type: "morePools", pools: more } as const]),
   ];
 }

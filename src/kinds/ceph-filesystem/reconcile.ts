@@ -47,7 +47,7 @@ export async function reconcileFilesystem(
   const away = awayStandbys(world, view);
   const mdss = await run("mdss", () => ensureMdss(world, act, view));
   const pools = await run("pools", () => ensurePools(world, act, view), { before: mdss });
-  const filesystem = pools.found ?? view.filesystem;
+  const filesystem = pools.found?.changed ?? view.filesystem;
   if (filesystem === undefined) return {};
   const standbys = standbysIn(view, object);
   await run("ranks", () =>
@@ -62,9 +62,12 @@ export async function reconcileFilesystem(
   if (isServed(filesystem.mdsmap)) await run("csi group", () => ensureCsiGroup(world, act));
   const mirroring = await run("mirroring", () => ensureMirroring(world, act, filesystem));
   const token = (await ownTokenSecret(world, act, names.token(world.name)))?.metadata.name;
+  // `jackdaw recover` compares this with the spec when the mons are lost
+  const firstDataPool = pools.found?.firstDataPool;
   return {
     info: {
       ...infoOf(filesystem, standbys),
+      ...(firstDataPool ? { firstDataPool } : {}),
       ...(token ? { fsMirrorBootstrapPeerSecretName: token } : {}),
     },
     ...mirroring.found,

@@ -389,7 +389,7 @@ export const commands = {
     group: "Repair",
     summary: "bring back a cluster after a disaster",
     details:
-      "It helps a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores, and asks before it changes anything. See docs/disasters.md.",
+      "It helps a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores, and asks before it changes anything. It exits with 2 if the mons are back, but something keeps other daemons from starting. See docs/disasters.md.",
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: {
@@ -410,6 +410,21 @@ export const commands = {
         value: "FSID",
         about: "replace this new cluster although it has OSDs; their data is given up",
       },
+      "first-pool": {
+        value: "FS=POOL",
+        repeats: true,
+        about: "the data pool that a file system was created with, if a rebuild cannot tell",
+      },
+      "fs-id": {
+        value: "FS=ID",
+        repeats: true,
+        about: "the id that a rebuild gives a file system, if its PersistentVolumes disagree",
+      },
+      "one-rank": {
+        value: "FS",
+        repeats: true,
+        about: "this file system had only one rank in the end, although a backup shows more",
+      },
       from: {
         value: "FILE",
         about: "a backup, for what neither the disks nor Kubernetes have any more",
@@ -419,6 +434,10 @@ export const commands = {
       rebuild: { about: "allow it to rebuild the mons' store from the OSDs" },
       "without-backup": {
         about: "finish a recovery that began with --from, but without that backup",
+      },
+      timeout: {
+        value: "DURATION",
+        about: "how long it watches the daemons start in the end; default: 10m",
       },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },

@@ -29,6 +29,8 @@ PR_SET_PDEATHSIG = 1
 COPIES_NEEDED = 3
 # RocksDB sorts a key with this prefix after all of a mon's
 LAST_PREFIX = "zzzz"
+# the type of such a pool in an OSD map
+ERASURE_CODED = 3
 
 
 def reason_in(log: str) -> str:
@@ -103,7 +105,29 @@ def osds_in(osdmap: Json) -> list[Json]:
 
 
 def pools_in(osdmap: Json) -> list[Json]:
-    return [{"name": pool["pool_name"], **pool.get("application_metadata", {}).get("cephfs", {})} for pool in osdmap["pools"]]
+    return [
+        {
+            "name": pool["pool_name"],
+            "id": pool["pool"],
+            "isErasureCoded": pool["type"] == ERASURE_CODED,
+            **pool.get("application_metadata", {}).get("cephfs", {}),
+        }
+        for pool in osdmap["pools"]
+    ]
+
+
+def filesystems_in(fsmap: Json) -> list[Json]:
+    """See `PastFilesystem` in src/cli/recover/node-program.ts."""
+    return [
+        {
+            "name": each["mdsmap"]["fs_name"],
+            "id": each["id"],
+            "metadataPool": each["mdsmap"]["metadata_pool"],
+            "firstDataPool": each["mdsmap"]["data_pools"][0],
+            "ranks": max(len(each["mdsmap"]["in"]), each["mdsmap"]["max_mds"]),
+        }
+        for each in fsmap["filesystems"]
+    ]
 
 
 def facts_of(copy: str) -> Json:

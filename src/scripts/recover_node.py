@@ -31,6 +31,7 @@ from .mon_stores import (
     SCRATCH,
     copy_of,
     facts_of,
+    filesystems_in,
     make_only_mon,
     osdmap_of,
     osds_in,
@@ -115,10 +116,14 @@ def on_copy(name: str, work: Callable[[str], Json]) -> Json:
 
 
 def saved_in(copy: str) -> Json:
-    """The users and config-key of a store. It also shows that a mon starts on it."""
+    """The users, config-key and file systems of a store. It also shows that a mon starts on it."""
     make_only_mon(copy, "alone", f"[{LOOPBACK}]")
     with running_alone(copy) as ask:
-        return {"users": ask("auth", "ls")["auth_dump"], "configKeys": ask("config-key", "dump")}
+        return {
+            "users": ask("auth", "ls")["auth_dump"],
+            "configKeys": ask("config-key", "dump"),
+            "filesystems": filesystems_in(ask("fs", "dump")),
+        }
 
 
 def look_at_store(name: str) -> Json:

@@ -1,14 +1,13 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Backup } from "../../src/cli/backup/format.ts";
-import type { NodeActions } from "../../src/cli/recover/node-program.ts";
 import { recover } from "../../src/cli/recover/recover.ts";
-import type { PodExec, RecoveryOptions } from "../../src/cli/recover/recovery.ts";
+import type { RecoveryOptions } from "../../src/cli/recover/recovery.ts";
 import { keyOf, Pod } from "../../src/kube/index.ts";
 import { isServed } from "../../src/simceph/state/sim-filesystem.ts";
 import { backupOf } from "../support/backup-world.ts";
+import { execIn } from "../support/recover-world.ts";
 import { clockOfCommand } from "../support/recovery-scene.ts";
-import { simulateRecoverNode } from "../support/sim-recover-node.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { ends } from "./ends.ts";
 import { applied, emptyWorldFor, notReady, type SpecWorld } from "./spec-world.ts";
@@ -56,20 +55,9 @@ async function recoverIn(
   options: Partial<RecoveryOptions> = {},
 ): Promise<string> {
   const said: string[] = [];
-  const programIn = simulateRecoverNode(world);
-  const exec: PodExec = async ({ pod, stdin = "" }) => {
-    const request = JSON.parse(stdin.slice(stdin.lastIndexOf("\n") + 1)) as {
-      action: keyof NodeActions;
-    };
-    return {
-      stdout: JSON.stringify(programIn(pod)[request.action](request as never)),
-      stderr: "",
-      exitCode: 0,
-    };
-  };
   const tools = {
     kube: world.kube,
-    exec,
+    exec: execIn(world),
     clock: clockOfCommand(world),
     say: (line: string) => void said.push(line),
     confirm: async () => true,

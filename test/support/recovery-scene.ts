@@ -83,7 +83,7 @@ export interface RecoveryScene {
   readonly writes: string[];
   /**
    * Runs the command. It dies after write number `killAfter` of this run, and after that nothing of
-   * it takes effect.
+   * it takes effect. Resolves to false if the user has declined.
    */
   readonly run: (
     how?: Partial<RecoveryOptions> & {
@@ -208,7 +208,7 @@ export async function createRecoveryScene(
     return recover(
       { ...tools, kube: asStored(notingWrites(world.kube, noting)) },
       { namespace, without: [], mayRebuild: false, isDryRun: false, ...options },
-    );
+    ).then((outcome) => outcome !== "declined");
   };
   return { world, node, monPlaces, osdPlaces, said, writes, run };
 }

@@ -30,6 +30,15 @@ export function factsOf(
   state: SimState,
 ): Required<Omit<MonStore, "name" | "state" | "preparedBy" | "damage">> {
   const users = [...state.entities].map(([entity, { key, caps }]) => ({ entity, key, caps }));
+  const filesystems = [...state.fsMap.filesystems.values()].map(
+    ({ name, id, metadataPool, dataPools: [firstDataPool = 0], maxMds: ranks }) => ({
+      name,
+      id,
+      metadataPool,
+      firstDataPool,
+      ranks,
+    }),
+  );
   return {
     fsid: state.fsid,
     mons: Object.fromEntries(state.mons.map(({ name, host }) => [name, host])),
@@ -44,12 +53,14 @@ export function factsOf(
       isUp,
       wasUp: upFrom > 0,
     })),
-    pools: state.pools.map(({ pool_name: name, application_metadata }) => ({
+    pools: state.pools.map(({ pool: id, pool_name: name, type, application_metadata }) => ({
       name,
+      id,
+      isErasureCoded: type === 3,
       ...application_metadata["cephfs"],
     })),
     isStretched: state.stretch !== undefined,
-    saved: { users, configKeys: Object.fromEntries(state.configKeys) },
+    saved: { users, configKeys: Object.fromEntries(state.configKeys), filesystems },
   };
 }
 

@@ -45,6 +45,12 @@ export const isLeftOut = (
   { without }: Pick<Choices, "without">,
 ): boolean => without.includes(`osd.${id}`) || without.includes(`osd.${uuid}`);
 
+/** Whether `--without` names the store of this mon. */
+export const isDiscarded = (
+  { name }: Pick<MonStore, "name">,
+  { without }: Pick<Choices, "without">,
+): boolean => without.includes(`mon.${name}`);
+
 /** Whether the OSD is in the map. */
 export const knows = ({ osds }: Pick<MonStore, "osds">, { uuid }: FoundOsd): boolean =>
   osds.some((osd) => osd.uuid === uuid);

@@ -1,13 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import type { Located } from "./compare.ts";
-import {
-  decide,
-  isQuorumInDoubt,
-  lostFilesystems,
-  type Survey,
-  storesToSetAside,
-  withSeveralRanks,
-} from "./decide.ts";
+import { decide, isQuorumInDoubt, type Survey, storesToSetAside } from "./decide.ts";
 import { explainRefusal } from "./explain.ts";
 import type { FoundOsd, MonStore } from "./node-program.ts";
 
@@ -453,33 +446,4 @@ test("only stores of the cluster and of its empty successor are set aside", () =
   expect(
     storesToSetAside({ ...usual, stores, fsid: "new" }, "old", "d").map(({ name }) => name),
   ).toEqual(["a", "b", "c"]);
-});
-
-describe("a file system in a rebuilt store", () => {
-  const pools = [
-    { name: "rbd" },
-    { name: "more", data: "fs" },
-    { name: "meta", metadata: "fs" },
-    { name: "first", data: "fs" },
-  ];
-  const declared = { name: "fs", firstDataPool: "first", activeCount: 1, id: 3 };
-  const all = { without: [] };
-
-  test("has its first data pool and the id of its volumes", () => {
-    expect(lostFilesystems(pools, [declared], all)).toEqual([
-      { name: "fs", metadataPool: "meta", dataPools: ["first", "more"], id: 3 },
-    ]);
-  });
-
-  test("is not guessed", () => {
-    expect(lostFilesystems(pools, [], all)).toEqual({ type: "filesystemUnknown", name: "fs" });
-    expect(withSeveralRanks([declared, { ...declared, activeCount: 2 }], all)).toEqual([
-      { type: "severalRanks", name: "fs" },
-    ]);
-    expect(lostFilesystems(pools, [{ ...declared, firstDataPool: "rbd" }], all)).toEqual({
-      type: "firstPoolUnknown",
-      name: "fs",
-    });
-    expect(lostFilesystems(pools, [], { without: ["fs.fs"] })).toEqual([]);
-  });
 });

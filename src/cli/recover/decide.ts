@@ -3,6 +3,7 @@ import type { KnownMon } from "../../daemons/known-mons.ts";
 import {
   compare,
   eldersOf,
+  isDiscarded,
   isLeftOut,
   isOpenable,
   knows,
@@ -12,14 +13,8 @@ import {
   mayOpen,
   newerThan,
 } from "./compare.ts";
-import type {
-  DamagedStore,
-  EncryptedClaims,
-  FoundOsd,
-  LostFilesystem,
-  MonStore,
-  TaggedPool,
-} from "./node-program.ts";
+import type { FilesystemRefusal } from "./filesystems.ts";
+import type { DamagedStore, EncryptedClaims, FoundOsd, MonStore } from "./node-program.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
 /** What the nodes, the claims and Kubernetes have. */
@@ -52,6 +47,8 @@ export interface Survey {
   readonly otherFsids: readonly string[];
   /** The mons in the endpoints that Kubernetes can reach at their addresses. */
   readonly reachable: readonly KnownMon[];
+  /** The addresses of all mons in the endpoints. */
+  readonly listedAddresses?: readonly string[];
   /** The number of mons in the endpoints, and the highest index that one has had. */
   readonly listed: { readonly count: number; readonly lastIndex: number };
   /** The uid of the recovery that has begun. */
@@ -86,10 +83,7 @@ export type Refusal =
       readonly type: "storesDamaged" | "quorumUnread" | "noRoom";
       readonly stores: readonly Located<DamagedStore>[];
     }
-  | {
-      readonly type: "filesystemUnknown" | "severalRanks" | "firstPoolUnknown";
-      readonly name: string;
-    };
+  | FilesystemRefusal;
 
 /** The way back. */
 export type Plan = {
@@ -123,6 +117,8 @@ export type Plan = {
     }
 );
 
+export type Rebuild = Extract<Plan, { type: "rebuild" }>;
+
 type Choices = Pick<RecoveryOptions, "fsid" | "without" | "mayRebuild" | "trusted" | "abandoned">;
 
 /** The plan, or all that is known to be in its way. */
@@ -130,15 +126,59 @@ type Decision = Plan | { readonly refusals: readonly Refusal[] };
 
 const refuse = (...refusals: Refusal[]): Decision => ({ refusals });
 
-const isDiscarded = ({ name }: { readonly name: string }, { without }: Choices) =>
-  without.includes(`mon.${name}`);
+/** What the rules know once the cluster is chosen. */
+interface Situation {
+  readonly choices: Choices;
+  /** The part that all plans have. */
+  readonly cluster: Pick<Plan, "fsid" | "givenUp">;
+  /** It has only the cluster's own OSDs, and none of the `successors`. */
+  readonly survey: Survey;
+  /** The stores of mons that have started empty with the cluster's fsid. */
+  readonly successors: readonly Located<MonStore>[];
+  /** The cluster's stores, the freshest first. */
+  readonly stores: readonly Located<MonStore>[];
+  /** Those of them that are not damaged. */
+  readonly whole: readonly Located<MonStore>[];
+  /** Those of the whole ones that `--without` does not name. */
+  readonly usable: readonly Located<MonStore>[];
+  /** The cluster's damaged stores, and all that cannot be read and so may be its own. */
+  readonly damaged: readonly Located<DamagedStore>[];
+  /** The cluster's OSDs that `--without` does not name. */
+  readonly kept: readonly Located<FoundOsd>[];
+  /** The name for a new mon. */
+  readonly name: string;
+}
 
-/** Chooses the cluster, and the way to get its mons back. */
+/**
+ * Chooses the cluster, and the way to get its mons back. The first rule that applies decides:
+ *
+ * 1. The nodes must have the data of exactly one cluster that this namespace may take.
+ * 2. A store that an interrupted run has prepared stays the new mon.
+ * 3. Mons with a sound quorum keep running.
+ * 4. No mon stops while a store that may be the best one could not be checked.
+ * 5. A stretch cluster is refused.
+ * 6. Mons that have started empty and got OSDs are replaced only with `--rebuild`.
+ * 7. The freshest store becomes the only mon, unless the OSDs have another history.
+ * 8. Otherwise, the maps of the OSDs become a new store. If any store is left, that needs
+ *    `--rebuild`.
+ */
 export function decide(found: Survey, choices: Choices): Decision {
   const fsid = chooseCluster(found, choices);
   if (typeof fsid !== "string") return refuse(fsid);
+  const situation = situationOf(found, fsid, choices);
+  return (
+    resumePreparedStore(situation) ??
+    keepSoundQuorum(situation) ??
+    refuseUncheckedStores(situation) ??
+    refuseStretchCluster(situation) ??
+    refuseToReplaceSuccessor(situation) ??
+    restoreFreshestStore(situation) ??
+    rebuildFromOsds(situation)
+  );
+}
+
+function situationOf(found: Survey, fsid: string, choices: Choices): Situation {
   const successors = successorsOf(found, fsid, choices);
-  const cluster = { fsid, givenUp: givenUpOsds(found, successors, choices) };
   const isOwn = (osd: FoundOsd) =>
     osd.fsid === fsid && !successors.some((store) => knows(store, osd));
   const survey = {
@@ -148,63 +188,92 @@ export function decide(found: Survey, choices: Choices): Decision {
   };
   const stores = storesOf(survey, fsid);
   const whole = stores.filter(({ damage }) => damage === undefined);
-  const usable = whole.filter((store) => !isDiscarded(store, choices));
-  const kept = survey.osds.filter((osd) => !isLeftOut(osd, choices));
-  const prepared = usable.find(({ preparedBy }) => preparedBy === survey.recovery);
-  if (prepared !== undefined && !isOvertaken(prepared, whole, kept))
-    return { type: "restore", ...cluster, store: prepared, name: prepared.name };
-
-  const judge = (store: Located<MonStore>) =>
-    compare(store, { ...survey, hidden: hiddenOsds(survey, fsid) }, choices);
-  const asItIs = (store: Located<MonStore>): Decision => {
-    const verdict = judge(store);
-    return "store" in verdict
-      ? refuse(verdict)
-      : { type: "identity", ...cluster, store, mustOpen: verdict.type === "unopened" };
+  return {
+    choices,
+    cluster: { fsid, givenUp: givenUpOsds(found, successors, choices) },
+    survey,
+    successors,
+    stores,
+    whole,
+    usable: whole.filter((store) => !isDiscarded(store, choices)),
+    damaged: [
+      ...survey.damaged,
+      ...stores.flatMap((store) => (store.damage ? [{ ...store, unreadable: store.damage }] : [])),
+    ],
+    kept: survey.osds.filter((osd) => !isLeftOut(osd, choices)),
+    name: newName(found),
   };
+}
+
+/** Rule 2. */
+function resumePreparedStore(situation: Situation): Decision | undefined {
+  const { cluster, survey, usable, whole, kept } = situation;
+  const prepared = usable.find(({ preparedBy }) => preparedBy === survey.recovery);
+  if (prepared === undefined || isOvertaken(prepared, whole, kept)) return undefined;
+  return { type: "restore", ...cluster, store: prepared, name: prepared.name };
+}
+
+/** Rule 3. It also holds for stores that `--without` names. */
+function keepSoundQuorum(situation: Situation): Decision | undefined {
+  const { survey, whole } = situation;
   const serving = whole.find(
     (store) => store.state === "inQuorum" && isAtItsAddress(survey, store),
   );
-  if (serving !== undefined && judge(serving).type !== "storeTooOld") return asItIs(serving);
-  const damaged = [
-    ...survey.damaged,
-    ...stores.flatMap((store) => (store.damage ? [{ ...store, unreadable: store.damage }] : [])),
-  ];
-  // these may be the cluster's own, and healthy: a copy of a store that changes can fail
+  const isSound = serving !== undefined && judge(serving, situation).type !== "storeTooOld";
+  return isSound ? keepStore(serving, situation) : undefined;
+}
+
+/**
+ * Rule 4. The copy of a store that changes can fail, so a mon in quorum may be healthy although its
+ * store seems damaged. A full disk says nothing about a store either.
+ */
+function refuseUncheckedStores({ damaged, choices }: Situation): Decision | undefined {
   const unread = damaged.filter(({ state }) => state === "inQuorum");
   if (unread.length > 0) return refuse({ type: "quorumUnread", stores: unread });
-  const failed: Located<DamagedStore>[] = damaged.filter((store) => !isDiscarded(store, choices));
-  const untried = failed.filter(({ lacksRoom }) => lacksRoom === true);
-  if (untried.length > 0) return refuse({ type: "noRoom", stores: untried });
-  if (stores[0]?.isStretched === true) return refuse({ type: "stretched" });
+  const untried = damaged.filter((store) => store.lacksRoom && !isDiscarded(store, choices));
+  return untried.length > 0 ? refuse({ type: "noRoom", stores: untried }) : undefined;
+}
+
+/** Rule 5. A single mon cannot form the quorum of a stretch cluster. */
+function refuseStretchCluster({ stores }: Situation): Decision | undefined {
+  return stores[0]?.isStretched === true ? refuse({ type: "stretched" }) : undefined;
+}
+
+/** Rule 6. To get the earlier cluster back gives up the data on the successor's OSDs. */
+function refuseToReplaceSuccessor({ successors, kept, choices }: Situation): Decision | undefined {
   const [successor] = successors;
   if (successor !== undefined && !choices.mayRebuild)
     return refuse({ type: "storeOfSuccessor", store: successor, osds: eldersOf(successor, kept) });
+  return undefined;
+}
 
+/** Rule 7. Undefined if there is no such store, or if a rebuild gives a better one. */
+function restoreFreshestStore(situation: Situation): Decision | undefined {
+  const { cluster, survey, usable, choices, name } = situation;
   const [store] = usable;
-  const name = newName(found);
-  const verdict = store && judge(store);
-  // the OSDs that it knows have at most its own maps, so only others can give a better store
-  const isUnrelated =
-    verdict?.type === "storeNotCompared" &&
-    kept.length > 0 &&
-    !kept.some((osd) => knows(verdict.store, osd));
-  const mismatch = verdict?.type === "storeTooOld" || isUnrelated ? verdict : undefined;
-  if (store !== undefined && verdict !== undefined && mismatch === undefined) {
-    if (startsAsItIs(survey, store)) return asItIs(store);
-    const refusals = [
-      missingOsds(store, survey, choices) ?? [],
-      "store" in verdict ? verdict : [],
-    ].flat();
-    return refusals.length === 0 ? { type: "restore", ...cluster, store, name } : { refusals };
+  if (store === undefined) return undefined;
+  const mismatch = otherHistory(store, situation);
+  if (mismatch !== undefined) {
+    // a rebuild would lack the newer maps too, because they are on OSDs that are left out
+    const isInVain = mismatch.type === "storeTooOld" && mismatch.isLeftOut;
+    return isInVain ? refuse(mismatch) : undefined;
   }
-  if (verdict?.type === "storeTooOld" && verdict.isLeftOut) return refuse(verdict);
-  // a rebuild loses what these stores may still have
-  const unasked: Refusal | undefined =
-    mismatch ?? (failed.length > 0 ? { type: "storesDamaged", stores: failed } : undefined);
+  if (startsAsItIs(survey, store)) return keepStore(store, situation);
+  const verdict = judge(store, situation);
+  const refusals = [
+    missingOsds(store, survey, choices) ?? [],
+    "store" in verdict ? verdict : [],
+  ].flat();
+  return refusals.length === 0 ? { type: "restore", ...cluster, store, name } : { refusals };
+}
+
+/** Rule 8. */
+function rebuildFromOsds(situation: Situation): Decision {
+  const { cluster, survey, stores, kept, choices, name } = situation;
+  const unasked = storesThatRebuildLoses(situation);
   const refusals = [
     ...(unasked === undefined || choices.mayRebuild ? [] : [unasked]),
-    ...againstRebuild(survey, fsid, name, choices),
+    ...againstRebuild(survey, cluster.fsid, name, choices),
   ];
   if (refusals.length > 0) return { refusals };
   const source = stores.find(
@@ -214,11 +283,44 @@ export function decide(found: Survey, choices: Choices): Decision {
     type: "rebuild",
     ...cluster,
     osds: kept,
-    hidden: hiddenOsds(survey, fsid),
+    hidden: hiddenOsds(survey, cluster.fsid),
     source,
     node: survey.monNode,
     name,
   };
+}
+
+/** The refusal for stores that are old or damaged, but may have what a rebuild loses. */
+function storesThatRebuildLoses(situation: Situation): Refusal | undefined {
+  const { usable, damaged, choices } = situation;
+  const [store] = usable;
+  if (store !== undefined) return otherHistory(store, situation);
+  const failed = damaged.filter((each) => !isDiscarded(each, choices));
+  return failed.length > 0 ? { type: "storesDamaged", stores: failed } : undefined;
+}
+
+/** Compares a store with the cluster's OSDs. */
+function judge(store: Located<MonStore>, { survey, cluster, choices }: Situation) {
+  return compare(store, { ...survey, hidden: hiddenOsds(survey, cluster.fsid) }, choices);
+}
+
+/** Why the OSDs have maps that the store lacks; undefined if nothing shows that. */
+function otherHistory(store: Located<MonStore>, situation: Situation): Mismatch | undefined {
+  const { kept } = situation;
+  const verdict = judge(store, situation);
+  if (verdict.type === "storeTooOld") return verdict;
+  if (verdict.type !== "storeNotCompared") return undefined;
+  // an OSD that the store knows as down has at most the store's maps
+  const isUnrelated = kept.length > 0 && !kept.some((osd) => knows(verdict.store, osd));
+  return isUnrelated ? verdict : undefined;
+}
+
+/** The plan that leaves the store's mon as it is, unless the OSDs speak against that store. */
+function keepStore(store: Located<MonStore>, situation: Situation): Decision {
+  const verdict = judge(store, situation);
+  return "store" in verdict
+    ? refuse(verdict)
+    : { type: "identity", ...situation.cluster, store, mustOpen: verdict.type === "unopened" };
 }
 
 /**
@@ -333,8 +435,8 @@ function hiddenOsds(survey: Survey, fsid: string): number {
 }
 
 /**
- * A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on used
- * disks has none.
+ * Rule 1. A cluster counts if it has OSDs, on the nodes or in a store: the one that GitOps forms on
+ * used disks has none.
  */
 function chooseCluster(
   { stores, osds, encrypted, fsid: own, otherFsids }: Survey,
@@ -445,51 +547,4 @@ export function storesToSetAside(
 ): Located<MonStore>[] {
   const fsids = [fsid, "", own].filter((each) => each !== undefined && !otherFsids.includes(each));
   return stores.filter((store) => store.name !== kept && fsids.includes(store.fsid));
-}
-
-/** What Kubernetes knows about a file system. `id` is in the handles of its volumes. */
-export interface DeclaredFilesystem {
-  readonly name: string;
-  readonly firstDataPool: string | undefined;
-  readonly activeCount: number;
-  readonly id: number | undefined;
-}
-
-/** The file systems that a rebuild would refuse, whatever the pools show. */
-export function withSeveralRanks(
-  declared: readonly DeclaredFilesystem[],
-  { without }: Pick<Choices, "without">,
-): Refusal[] {
-  const kept = declared.filter(({ name }) => !without.includes(`fs.${name}`));
-  return kept
-    .filter(({ activeCount }) => activeCount > 1)
-    .map(({ name }) => ({ type: "severalRanks", name }));
-}
-
-/**
- * The file systems for a rebuilt store, those with a known id first. The pools' tags say neither
- * which was first, nor how many ranks ran.
- */
-export function lostFilesystems(
-  pools: readonly TaggedPool[],
-  declared: readonly DeclaredFilesystem[],
-  { without }: Pick<Choices, "without">,
-): LostFilesystem[] | Refusal {
-  const lost: LostFilesystem[] = [];
-  for (const { name: metadataPool, metadata: name } of pools) {
-    if (name === undefined || without.includes(`fs.${name}`)) continue;
-    const known = declared.find((each) => each.name === name);
-    if (known === undefined) return { type: "filesystemUnknown", name };
-    const tagged = pools.filter(({ data }) => data === name).map((pool) => pool.name);
-    const first = tagged.find((pool) => pool === known.firstDataPool);
-    if (first === undefined) return { type: "firstPoolUnknown", name };
-    const dataPools = [first, ...tagged.filter((pool) => pool !== first)];
-    lost.push({
-      name,
-      metadataPool,
-      dataPools,
-      ...(known.id === undefined ? {} : { id: known.id }),
-    });
-  }
-  return lost.sort((a, b) => (a.id ?? Number.MAX_SAFE_INTEGER) - (b.id ?? Number.MAX_SAFE_INTEGER));
 }

@@ -2,6 +2,7 @@ import { names, type PlacedMon, passphraseName } from "../../kinds/ceph-cluster/
 import { type KubeObject, namespaceOf, type Stored } from "../../kube/index.ts";
 import { type Located, newerThan } from "./compare.ts";
 import { isAtItsAddress, lastMapOf, type Plan, type Refusal, type Survey } from "./decide.ts";
+import { explainFilesystemRefusal } from "./explain-filesystems.ts";
 import type { DamagedStore, FoundOsd, MonStore } from "./node-program.ts";
 import type { Rook } from "./recovery.ts";
 import { newestOf, type Sources } from "./saved.ts";
@@ -133,13 +134,6 @@ const trustAnyway = (mon: string) =>
 const oldStoreRisk =
   "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
 
-/** The end of a recovery. Rook's operator may stay stopped. */
-export function explainEnd(fsid: string, namespace: string, hasOperator: boolean): string {
-  if (!hasOperator)
-    return `Cluster ${fsid} is recovered, but gets its other daemons only when Rook's operator runs`;
-  return `Cluster ${fsid} is recovered, and the operator starts its daemons; watch it with: kubectl -n ${namespace} get cephcluster -w`;
-}
-
 /** For a namespace without a CephCluster, which the user may have named by mistake. */
 export function explainOthers(clusters: readonly Stored<KubeObject>[]): string[] {
   const homes = [...new Set(clusters.map(namespaceOf))].join(", ");
@@ -268,7 +262,7 @@ function sayUnseen({ fsid, mons }: MonStore, stores: readonly MonStore[]): strin
 
 /** Why the command refuses, and what the user can do. */
 export function explainRefusal(refusal: Refusal): string {
-  if ("name" in refusal) return explainFilesystem(refusal);
+  if ("name" in refusal) return explainFilesystemRefusal(refusal);
   if ("store" in refusal || "stores" in refusal || "osds" in refusal) return explainStores(refusal);
   switch (refusal.type) {
     case "nothingFound":
@@ -323,16 +317,5 @@ function explainStores(refusal: OfStores): string {
       return `the disk is too full for copies of the store of ${sayFailures(refusal.stores)}; free space for dataDirHostPath and the kubelet's folder, but remove no mon's folder; or, at the risk of losing the freshest store, go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
     case "storesDamaged":
       return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;
-  }
-}
-
-function explainFilesystem(refusal: Extract<Refusal, { name: string }>): string {
-  switch (refusal.type) {
-    case "filesystemUnknown":
-      return `the pools have the file system ${refusal.name}, which has no CephFilesystem; create that as it was, or go on with --without fs.${refusal.name}`;
-    case "severalRanks":
-      return `CephFilesystem ${refusal.name} has an activeCount above 1, and Ceph recovers only one rank; go on with --without fs.${refusal.name}, and recover it by hand`;
-    case "firstPoolUnknown":
-      return `the first of dataPools in CephFilesystem ${refusal.name} is not a pool of that file system; restore the spec as it was, or go on with --without fs.${refusal.name}`;
   }
 }

@@ -1,3 +1,4 @@
+import type { DataPool } from "../../kinds/ceph-filesystem/first-data-pool.ts";
 import encryptedOsds from "../../scripts/encrypted_osds.py";
 import fromBackup from "../../scripts/from_backup.py";
 import monStores from "../../scripts/mon_stores.py";
@@ -19,15 +20,27 @@ export interface MappedOsd {
 }
 
 /** What only the mons have, in the form of a backup. */
-export type StoreContents = Pick<Backup, "users" | "configKeys">;
+export interface StoreContents extends Pick<Backup, "users" | "configKeys"> {
+  readonly filesystems?: readonly PastFilesystem[];
+}
+
+/** A file system as the mons knew it. It names its pools by their ids. */
+export interface PastFilesystem {
+  readonly name: string;
+  readonly id: number;
+  readonly metadataPool: number;
+  readonly firstDataPool: number;
+  /** The number of ranks that it had, or that it was growing to. */
+  readonly ranks: number;
+}
 
 /** The folder of a mon. `state` is that of the process which has it open. */
 interface MonFolder {
   readonly name: string;
   readonly state: "stopped" | "running" | "inQuorum";
   /**
-   * If no mon starts on the store, it has no users, and of config-key only the passphrases that can
-   * still be read.
+   * If no mon starts on the store, it has no users or file systems, and of config-key only the
+   * passphrases that can still be read.
    */
   readonly saved?: StoreContents;
 }
@@ -95,8 +108,7 @@ interface ClaimPassphrases {
 }
 
 /** A pool; `metadata` or `data` names the file system that it is tagged for. */
-export interface TaggedPool {
-  readonly name: string;
+export interface TaggedPool extends DataPool {
   readonly metadata?: string;
   readonly data?: string;
 }

@@ -1,6 +1,10 @@
 import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
-import { CephFilesystem, dataPoolsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import {
+  CephFilesystem,
+  dataPoolsOf,
+  metadataPoolOf,
+} from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { daemonIndex } from "../../ceph/daemon-letters.ts";
 import { clusterVolumes, volumesOf } from "../../csi/observe/volumes.ts";
 import { clusterIpOf, knownMons } from "../../daemons/known-mons.ts";
@@ -34,10 +38,11 @@ import {
 } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
 import type { Backup } from "../backup/format.ts";
-import { savedOf } from "../backup/restore-objects.ts";
+import { missingObjects, savedOf } from "../backup/restore-objects.ts";
 import { claimsIn } from "../deletions.ts";
 import { withoutHearsay } from "./compare.ts";
-import type { DeclaredFilesystem, Survey } from "./decide.ts";
+import type { Survey } from "./decide.ts";
+import type { DeclaredFilesystem } from "./filesystems.ts";
 import type { OnNode } from "./node-program.ts";
 import { claimPlaces, hostnameLabel, type Place } from "./places.ts";
 import { RecoveryError, type RecoveryOptions } from "./recovery.ts";
@@ -316,6 +321,7 @@ export async function survey(
     reachable: mons.filter(({ id, address = "", hostname }) =>
       [clusterIpOf(services, id), ...onHost(hostname)].includes(address),
     ),
+    listedAddresses: mons.flatMap(({ address }) => address ?? []),
     listed: {
       count: mons.length,
       lastIndex: Math.max(lastIndexIn(endpoints), ...mons.map(({ id }) => daemonIndex(id))),
@@ -334,32 +340,39 @@ async function fsidIn(kube: StoredReader, namespace: string): Promise<string | u
   return (secret && secretText(secret, "fsid")) || undefined;
 }
 
-/** The CephFilesystems of the namespace, with the ids that their PersistentVolumes rely on. */
+/** The CephFilesystems of the namespace, and those that the backup will bring back. */
 export async function declaredFilesystems(
   kube: StoredReader,
   { namespace }: BuildContext,
   backup?: Backup,
 ): Promise<DeclaredFilesystem[]> {
   const volumes = await kube.list(PersistentVolume);
-  const filesystems = await kube.list(CephFilesystem, { namespace });
+  const returning = (backup ? await missingObjects(kube, backup) : [])
+    .filter(({ kind }) => kind === CephFilesystem)
+    .map(({ object }) => object as CephFilesystem);
+  const filesystems = [...(await kube.list(CephFilesystem, { namespace })), ...returning];
   return Promise.all(
     filesystems.map(async (filesystem) => {
       const { name } = filesystem.metadata;
       // an empty namespace stands for all: the command does not know where the operator runs
       const own = await volumesOf(kube, { namespace, operatorNamespace: "" }, name);
-      const ids = volumes
-        .filter(({ metadata }) => own.includes(metadata.name))
-        .flatMap((volume) => filesystemIdOf(volume) ?? []);
-      const id =
-        ids[0] ?? backup?.maps.fs.filesystems.find(({ mdsmap }) => mdsmap.fs_name === name)?.id;
       return {
         name,
-        firstDataPool: dataPoolsOf(filesystem)[0],
+        metadataPool: metadataPoolOf(filesystem),
+        dataPools: dataPoolsOf(filesystem),
         activeCount: filesystem.spec.metadataServer?.activeCount ?? 1,
-        id,
+        reportedFirstPool: filesystem.status?.info?.["firstDataPool"],
+        volumeIds: filesystemIdsOf(volumes.filter(({ metadata }) => own.includes(metadata.name))),
       };
     }),
   );
+}
+
+/** A released volume may be left from an earlier file system, so it counts only if all are. */
+function filesystemIdsOf(volumes: readonly PersistentVolume[]): number[] {
+  const inUse = volumes.filter(({ status }) => status?.phase !== "Released");
+  const ids = (inUse.length > 0 ? inUse : volumes).flatMap((each) => filesystemIdOf(each) ?? []);
+  return [...new Set(ids)].sort((a, b) => a - b);
 }
 
 /** The names of the nodes to which Kubernetes has attached volumes of the cluster. */

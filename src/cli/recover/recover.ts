@@ -1,30 +1,28 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { names } from "../../daemons/names.ts";
 import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
-import { ConfigMap, Pod, Secret, type Stored } from "../../kube/index.ts";
+import { ConfigMap, Node, Pod, Secret, type Stored } from "../../kube/index.ts";
 import { backupKey } from "../../reconcile/cluster/recovery.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
-import { createMissing, type Missing, missingObjects } from "../backup/restore-objects.ts";
+import { createMissing, missingObjects } from "../backup/restore-objects.ts";
 import { collect } from "./collect.ts";
 import { eldersOf, type Located } from "./compare.ts";
 import {
   decide,
   isQuorumInDoubt,
-  lostFilesystems,
   missingOsds,
   newName,
   type Plan,
+  type Rebuild,
   type Refusal,
   type Survey,
   storesToSetAside,
-  withSeveralRanks,
 } from "./decide.ts";
+import type { Restored } from "./decide-start.ts";
 import { requireNoDeletion, sparingClaims } from "./deleted.ts";
 import {
   explainClaims,
-  explainEnd,
   explainLost,
   explainMounts,
   explainOthers,
@@ -35,7 +33,10 @@ import {
   explainSurvey,
   whyMountsStop,
 } from "./explain.ts";
-import { foresee } from "./foresee.ts";
+import { explainFilesystems } from "./explain-filesystems.ts";
+import { explainOsdObstacles } from "./explain-start.ts";
+import { lostFilesystems, withSeveralRanks } from "./filesystems.ts";
+import { filesystemFacts, foresee } from "./foresee.ts";
 import {
   clusterOf,
   explainBackup,
@@ -60,7 +61,8 @@ import {
   unstoppable,
 } from "./observe.ts";
 import { becomeOnlyRun } from "./only-run.ts";
-import { operatorRefusal } from "./operator.ts";
+import { daemonsIn, operatorRefusal } from "./operator.ts";
+import { formerCluster, osdObstacles } from "./osd-obstacles.ts";
 import {
   checking,
   RecoveryError,
@@ -101,14 +103,17 @@ interface Run extends RecoveryTools {
   readonly hostOf: (place: string) => string;
 }
 
+/** `unchanged`: after a dry run, or if the cluster lacks nothing. */
+export type Outcome = Restored | "unchanged" | "declined";
+
 /**
  * Brings back the mons and the identity of a namespace's cluster; the operator does the rest. Every
  * step is idempotent and follows from what the nodes and Kubernetes have, so a run that was killed
- * is simply repeated. Resolves to false if the user has declined.
+ * is simply repeated. `watchStart` then shows whether the daemons serve.
  *
  * @throws RecoveryError, KubeError
  */
-export async function recover(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
+export async function recover(tools: RecoveryTools, options: RecoveryOptions): Promise<Outcome> {
   const { say } = tools;
   const { namespace, backup, isDryRun } = options;
   if (backup !== undefined) requireFittingFlags(backup, options);
@@ -149,10 +154,11 @@ async function recoverAlone(
   tools: RecoveryTools,
   options: RecoveryOptions,
   cleanUp: () => Promise<void>,
-): Promise<boolean> {
+): Promise<Outcome> {
   const { kube, say } = tools;
   const { namespace, backup, isDryRun } = options;
-  if (backup !== undefined && !(await restoreClaims(tools, backup, isDryRun))) return isDryRun;
+  if (backup !== undefined && !(await restoreClaims(tools, backup, isDryRun)))
+    return isDryRun ? "unchanged" : "declined";
   const cluster = (await tenantOf(kube, namespace)) ?? (backup && savedCluster(backup));
   if (cluster === undefined) return pauseInAdvance(tools, options);
   const site = await siteOf(kube, cluster, options);
@@ -176,15 +182,15 @@ async function recoverAlone(
 }
 
 /** Without the pause, a new CephCluster would begin to form an empty cluster on the old disks. */
-async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): Promise<boolean> {
+async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): Promise<Outcome> {
   const { say, confirm, rook } = tools;
   say(
     `Namespace ${options.namespace} has no CephCluster. The command will make the operator leave the next one alone.`,
   );
   for (const line of [...explainOthers(await tools.kube.list(CephCluster)), ...explainRook(rook)])
     say(line);
-  if (options.isDryRun) return true;
-  if (!(await confirm())) return false;
+  if (options.isDryRun) return "unchanged";
+  if (!(await confirm())) return "declined";
   await pause(tools, options);
   throw new RecoveryError(
     "now create the CephCluster and its other objects as they were, and run the command again",
@@ -193,7 +199,7 @@ async function pauseInAdvance(tools: RecoveryTools, options: RecoveryOptions): P
 
 const mustOpen = (plan: Plan) => plan.type === "identity" && plan.mustOpen;
 
-async function recoverAt(run: Run): Promise<boolean> {
+async function recoverAt(run: Run): Promise<Outcome> {
   const { kube, say, options, site } = run;
   const { backup } = options;
   let found = await surveyRunning(run);
@@ -208,8 +214,8 @@ async function recoverAt(run: Run): Promise<boolean> {
   const missing = backup ? await missingObjects(kube, backup) : [];
   await requireFittingSecrets(run.onNode, site, missing);
   if (mustOpen(plan) && !options.isDryRun) {
-    propose(run, plan, found);
-    if (!(await run.confirm())) return false;
+    await propose(run, plan, found);
+    if (!(await run.confirm())) return "declined";
     found = await surveyRunning(run, plan.fsid);
     for (const line of explainSurvey(found)) say(line);
     plan = await planFor(run, found);
@@ -217,10 +223,9 @@ async function recoverAt(run: Run): Promise<boolean> {
   const isUnlisted =
     plan.type === "identity" && (await lacksEndpoints(run, options.namespace, plan.store));
   if (missing.length + wrong.length === 0 && !isUnlisted && (await lacksNothing(run, plan, found)))
-    return true;
-  const foreseen = await againstFormerMap(run, plan, found, missing);
-  propose(run, plan, found);
-  for (const line of [...foreseen, ...(await explainMissing(run, missing))]) say(line);
+    return "unchanged";
+  await propose(run, plan, found);
+  for (const line of await explainMissing(run, missing)) say(line);
   if (isUnlisted)
     say(
       `ConfigMap ${names.endpoints}, from which Rook knows the mons, will get those of the quorum.`,
@@ -230,14 +235,14 @@ async function recoverAt(run: Run): Promise<boolean> {
       `Secret ${live.metadata.name} does not open its claim, and will get the backup's passphrase, which does.`,
     );
   for (const line of explainRook(run.rook)) say(line);
-  if (options.isDryRun) return true;
-  if (!(await run.confirm())) return false;
+  if (options.isDryRun) return "unchanged";
+  if (!(await run.confirm())) return "declined";
 
   const sign = await pause(run, options);
   try {
     await createMissing(kube, missing);
     for (const secret of wrong) await mendSecret(kube, secret);
-    await recoverPaused(
+    return await recoverPaused(
       { ...run, site: { ...site, context: await ownedByLiveCluster(kube, site) } },
       plan,
       found,
@@ -249,7 +254,6 @@ async function recoverAt(run: Run): Promise<boolean> {
     );
     throw error;
   }
-  return true;
 }
 
 /**
@@ -277,25 +281,21 @@ async function recoverPaused(
   plan: Plan,
   found: Survey,
   sign: Stored<ConfigMap>,
-): Promise<void> {
+): Promise<Restored> {
   const { kube, say, options, site, rook } = run;
   const { namespace, backup } = options;
   if (rook === undefined) {
     say("Waiting until the operator leaves the cluster alone …");
     await awaitOperator(run, site.context, sign);
   }
-  const { done, mon } = await carryOut(run, plan, found, sign);
+  const { done, seen, mon } = await carryOut(run, plan, found, sign);
   const cause = mon && whyMountsStop(done, mon);
   const ofMounts = cause && explainMounts(cause, await nodesWithVolumes(kube, namespace));
   if (rook !== undefined && mon !== undefined) await startMon(run, site, plan.fsid, mon);
-  if (rook !== undefined && cause !== undefined) await restartDaemons(kube, namespace);
+  if (cause !== undefined) await restartDaemons(kube, namespace);
   await startOsds(kube, namespace);
   await kube.delete(ConfigMap, { namespace, name: names.recovery });
   await rook?.start();
-  say(explainEnd(plan.fsid, namespace, (await rook?.explainStop()) === undefined));
-  say(
-    "If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets",
-  );
   if (ofMounts !== undefined) say(ofMounts);
   if (done.type !== "identity") for (const line of explainClaims(site.monsOnClaims)) say(line);
   if (options.without.length > 0) say(`The recovery has left out: ${options.without.join(", ")}`);
@@ -305,6 +305,15 @@ async function recoverPaused(
       ...explainLost({ store: done.source, backup }),
     ])
       say(line);
+  return {
+    // only the later survey shows the OSDs on claims that were locked
+    ...formerCluster(done, { ...found, osds: seen.osds }, options),
+    fsid: plan.fsid,
+    namespace,
+    isUnderRook: rook !== undefined,
+    hasOperator: (await rook?.explainStop()) === undefined,
+    without: options.without,
+  };
 }
 
 /** With Ceph's defaults, a mon leaves its quorum 10 s after the last answer of the others. */
@@ -406,31 +415,34 @@ async function againstNewMon(
 }
 
 /**
- * Warns of what a rebuild will probably refuse once the daemons have stopped.
+ * What a rebuild will do with the file systems, and what it will probably refuse once the daemons
+ * have stopped.
  *
- * @throws RecoveryError if that is certain
+ * @throws RecoveryError for what it can refuse already
  */
-async function againstFormerMap(
+async function forecast(
   { kube, site, options }: Run,
-  plan: Plan,
+  plan: Rebuild,
   found: Survey,
-  missing: readonly Missing[],
 ): Promise<string[]> {
-  if (plan.type !== "rebuild") return [];
-  const returning = missing
-    .filter(({ kind }) => kind === CephFilesystem)
-    .map(({ object }) => `fs.${object.metadata.name}`);
   const declared = await declaredFilesystems(kube, site.context, options.backup);
-  const { refusals, isCertain } = foresee(plan, found, declared, {
-    ...options,
-    without: [...options.without, ...returning],
-  });
-  const obstacles = refusals.map(explainRefusal);
-  if (isCertain && obstacles.length > 0) throw refusalFor(obstacles);
-  return obstacles.map(
+  const named = [
+    ...(options.firstPools?.keys() ?? []),
+    ...(options.filesystemIds?.keys() ?? []),
+    ...(options.withOneRank ?? []),
+  ];
+  const unknown = named.find((name) => !declared.some((each) => each.name === name));
+  if (unknown !== undefined)
+    throw new RecoveryError(
+      `no CephFilesystem has the name "${unknown}"; correct it in --first-pool, --fs-id or --one-rank`,
+    );
+  const { filesystems, refusals, likely } = foresee(plan, found, declared, options);
+  if (refusals.length > 0) throw refusalFor(refusals.map(explainRefusal));
+  const warnings = likely.map(
     (each) =>
-      `Unless the cluster has changed since its last readable map, the command will stop the daemons and then refuse: ${each}`,
+      `Unless the cluster has changed since its last readable map, the command will stop the daemons and then refuse: ${explainRefusal(each)}`,
   );
+  return [...explainFilesystems(filesystems), ...warnings];
 }
 
 const refused = (refusal: Refusal) => new RecoveryError(explainRefusal(refusal));
@@ -440,22 +452,34 @@ const keysOf = ({ onNode }: Run, { place, name }: Located<{ readonly name: strin
 
 type NewMons = Exclude<Plan, { type: "identity" }>;
 
-function propose({ say, options }: Run, plan: Plan, found: Survey): void {
+/** Prints the plan. @throws RecoveryError if its forecast shows that it will fail */
+async function propose(run: Run, plan: Plan, found: Survey): Promise<void> {
+  const { kube, say, site, options } = run;
+  const foreseen = plan.type === "rebuild" ? await forecast(run, plan, found) : [];
   const risks = explainRisks(plan, found, options.trusted);
-  for (const line of [...explainPlan(plan, found, options.backup), ...risks]) say(line);
+  for (const line of [...explainPlan(plan, found, options.backup), ...risks, ...foreseen])
+    say(line);
+  const obstacles = osdObstacles(formerCluster(plan, found, options), {
+    spec: site.context.spec,
+    nodes: await kube.list(Node),
+    deployments: await daemonsIn(kube, options.namespace),
+    isUnderRook: run.rook !== undefined,
+  });
+  if (obstacles.length > 0) say("The command does not change what else keeps OSDs from starting:");
+  for (const line of explainOsdObstacles(obstacles, options.namespace)) say(`  - ${line}`);
 }
 
 /**
  * Decides again before each step that stops daemons, and after it: only stopped daemons show all.
- * Returns the plan that it has followed, and the new mon if there is one. The confirmed plan rests
- * on `seen`.
+ * Returns the plan that it has followed, its last survey, and the new mon if there is one. The
+ * confirmed plan rests on `seen`.
  */
 async function carryOut(
   run: Run,
   confirmed: Plan,
   seen: Survey,
   sign: Stored<ConfigMap>,
-): Promise<{ done: Plan; mon?: PlacedMon }> {
+): Promise<{ done: Plan; seen: Survey; mon?: PlacedMon }> {
   const { kube, say, site, onNode } = run;
   const { fsid } = confirmed;
   let plan = confirmed;
@@ -480,7 +504,8 @@ async function carryOut(
         `mon ${running.name} still runs on node ${run.hostOf(running.place)}, without a Pod of this cluster; stop it`,
       );
     plan = await planAgain(run, plan, found);
-    if (plan.type === type) return { done: plan, mon: await replaceMons(run, plan, found, sign) };
+    if (plan.type === type)
+      return { done: plan, seen: found, mon: await replaceMons(run, plan, found, sign) };
   }
   return keepMons(run, plan, found, sign);
 }
@@ -488,18 +513,18 @@ async function carryOut(
 async function keepMons(
   run: Run,
   plan: Exclude<Plan, NewMons>,
-  { stores }: Survey,
+  seen: Survey,
   sign: Stored<ConfigMap>,
-): Promise<{ done: Plan }> {
+): Promise<{ done: Plan; seen: Survey }> {
   // a later mon of that name would start on the store that an interrupted run has prepared, as a
   // second cluster
-  const unused = stores.filter(
+  const unused = seen.stores.filter(
     ({ name, preparedBy }) => preparedBy === sign.metadata.uid && !(name in plan.store.mons),
   );
   await setAside(run, unused, sign);
   if (run.rook !== undefined) await mendEndpoints(run, plan.store);
   await writeKeys(run.kube, run.site.context, plan.fsid, await keysOf(run, plan.store));
-  return { done: plan };
+  return { done: plan, seen };
 }
 
 async function setAside(
@@ -522,7 +547,7 @@ async function planAgain(run: Run, confirmed: Plan, found: Survey): Promise<Plan
   const givesUpMore = plan.givenUp.some((uuid) => !confirmed.givenUp.includes(uuid));
   if ((plan.type === confirmed.type && !givesUpMore) || plan.type === "identity") return plan;
   run.say("The nodes now show that another way is needed.");
-  propose(run, plan, found);
+  await propose(run, plan, found);
   if (await run.confirm()) return plan;
   throw new RecoveryError(
     `the recovery is not finished; run the command again, or delete ConfigMap ${names.recovery} to give up`,
@@ -591,7 +616,7 @@ async function restore(
 
 async function rebuild(
   run: Run,
-  plan: Extract<Plan, { type: "rebuild" }>,
+  plan: Rebuild,
   found: Survey,
   sign: Stored<ConfigMap>,
 ): Promise<PlacedMon> {
@@ -605,12 +630,11 @@ async function rebuild(
   if (current.length < osds.length) collected = await collect(run, fsid, current);
   const missing = missingOsds({ fsid, osds: collected.osds }, { ...found, osds }, options);
   if (missing !== undefined) throw refused(missing);
-  const filesystems = lostFilesystems(
-    collected.pools,
-    await declaredFilesystems(kube, site.context, options.backup),
-    options,
-  );
-  if (!Array.isArray(filesystems)) throw refused(filesystems);
+  const declared = await declaredFilesystems(kube, site.context, options.backup);
+  const facts = filesystemFacts(plan, found, declared, options);
+  const { filesystems, refusals } = lostFilesystems(collected.pools, facts, options);
+  if (refusals.length > 0) throw refusalFor(refusals.map(explainRefusal));
+  for (const line of explainFilesystems(filesystems)) say(line);
 
   const secrets = await kube.list(Secret, { namespace: site.context.namespace });
   const isOwn = ([uuid]: [string, string]) => collected.osds.some((osd) => osd.uuid === uuid);

@@ -41,6 +41,11 @@ export interface RecoveryOptions {
   readonly abandoned?: string | undefined;
   /** Whether a recovery that began with a backup may end without one. */
   readonly dropsBackup?: boolean;
+  /** The first data pools and the ids that the user gives file systems, by their names. */
+  readonly firstPools?: ReadonlyMap<string, string>;
+  readonly filesystemIds?: ReadonlyMap<string, number>;
+  /** The file systems that had one rank in the end, whatever a backup or a store shows. */
+  readonly withOneRank?: readonly string[];
   readonly isDryRun: boolean;
   /** The content of `--from`. */
   readonly backup?: Backup | undefined;
@@ -77,10 +82,10 @@ export interface Rook {
 
 /**
  * Tools that call `check` before each write to Kubernetes, before and after each step on a node,
- * and after each question.
+ * after each question, and after each pause of a wait.
  */
 export function checking(tools: RecoveryTools, check: () => Promise<void>): RecoveryTools {
-  const { kube, exec, confirm } = tools;
+  const { kube, exec, confirm, clock } = tools;
   const checked = <T>(result: T) => check().then(() => result);
   return {
     ...tools,
@@ -94,6 +99,11 @@ export function checking(tools: RecoveryTools, check: () => Promise<void>): Reco
     },
     exec: (...call) => check().then(() => exec(...call).then(checked)),
     confirm: () => confirm().then(checked),
+    clock: {
+      now: () => clock.now(),
+      after: (...call) => clock.after(...call),
+      sleep: (...call) => clock.sleep(...call).then(checked),
+    },
   };
 }
 

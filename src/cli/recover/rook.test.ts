@@ -210,7 +210,6 @@ test("a run in the wrong namespace names the right one first, and the next run s
 
   await scene.run();
 
-  expect(scene.said.join("\n")).not.toContain("the operator starts its daemons");
   expect(scene.said.at(-1)).toContain("kubectl -n default delete configmap jackdaw-recovery");
 });
 

@@ -4,16 +4,19 @@ import type { Backup } from "../backup/format.ts";
 import type { Io } from "../command.ts";
 import { withKubernetes } from "../connect.ts";
 import { printable } from "../printable.ts";
-import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { readTimeout, SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { namespaceOf } from "../settings.ts";
 import { confirmationFor } from "../terminal.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
+import { watchStart } from "./watch.ts";
 
 type Given = Texts<
   "namespace" | "fsid" | "without" | "trust" | "abandon" | "from" | "key" | "kubeconfig" | "context"
 > &
-  Switches<"rebuild" | "without-backup" | "dry-run" | "yes">;
+  Switches<"rebuild" | "without-backup" | "dry-run" | "yes"> &
+  Partial<Record<"first-pool" | "fs-id" | "one-rank", readonly string[]>> &
+  Partial<Texts<"timeout">>;
 
 /** The command line of `jackdaw recover`. */
 export interface RecoveryFlags extends RecoveryOptions {
@@ -36,10 +39,29 @@ export function readRecoveryFlags(given: Given, backup?: Backup): RecoveryFlags 
     trusted: given.trust,
     abandoned: given.abandon,
     dropsBackup: given["without-backup"],
+    firstPools: new Map(given["first-pool"]?.map(readFirstPool)),
+    filesystemIds: new Map(given["fs-id"]?.map(readFilesystemId)),
+    withOneRank: given["one-rank"] ?? [],
     isDryRun: given["dry-run"],
     kubeconfig: given.kubeconfig,
     context: given.context,
   };
+}
+
+function readFirstPool(text: string): [filesystem: string, pool: string] {
+  const [, filesystem, pool] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (filesystem !== undefined && pool !== undefined) return [filesystem, pool];
+  throw new SettingsError(
+    `--first-pool is "${text}"; it must name a file system and its pool, such as myfs=myfs-replicated`,
+  );
+}
+
+function readFilesystemId(text: string): [filesystem: string, id: number] {
+  const [, filesystem, id] = /^([^=]+)=([1-9]\d{0,8})$/.exec(text) ?? [];
+  if (filesystem !== undefined) return [filesystem, Number(id)];
+  throw new SettingsError(
+    `--fs-id is "${text}"; it must name a file system and its id as a decimal number, such as myfs=2`,
+  );
 }
 
 async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
@@ -51,7 +73,8 @@ async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
 }
 
 /**
- * Runs `jackdaw recover`. Resolves to the exit code: 1 if the user has declined.
+ * Runs `jackdaw recover`. Resolves to the exit code: 1 if the user has declined, and 2 if
+ * something keeps the daemons from starting.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
@@ -59,22 +82,23 @@ export async function runRecover(
   given: Given,
   { env, stdin, stdout, program }: Io,
 ): Promise<number> {
+  const timeoutMs = readTimeout(given.timeout ?? "10m");
   const options = readRecoveryFlags(given, await backupIn(given));
   const confirm = confirmationFor(given, { stdin, stdout });
   return withKubernetes(
     options,
     { env, agent: "jackdaw-recover" },
-    async ({ kube, credentials, clock }) => {
+    async ({ kube, credentials, connector, clock }) => {
       const say = (line: string) =>
         void stdout.write(
-          `${printable(line.replaceAll("jackdaw recover", `${program} recover`))}\n`,
+          `${printable(line.replaceAll(/jackdaw(?= recover| status)/g, () => program))}\n`,
         );
-      return (await recover(
-        { kube: asStored(kube), exec: createPodExec(credentials), clock, say, confirm },
-        options,
-      ))
-        ? 0
-        : 1;
+      const tools = { kube: asStored(kube), clock, say };
+      const exec = createPodExec(credentials);
+      const outcome = await recover({ ...tools, exec, confirm }, options);
+      if (outcome === "declined") return 1;
+      if (outcome === "unchanged") return 0;
+      return watchStart({ ...tools, connector }, outcome, timeoutMs);
     },
   );
 }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import type { TaggedPool } from "../../../src/cli/recover/node-program.ts";
 import { pythonScene } from "../../support/python-scene.ts";
 import onLoop from "../support/osd-on-loop.py";
 import { run } from "../support/run.ts";
@@ -86,6 +87,7 @@ def summary_of(store):
 
 sound = look_at_store("a")
 seen["sound"] = summary_of(sound)
+seen["past"] = {"filesystems": sound["saved"]["filesystems"], "pools": sound["pools"]}
 
 # opening it moves the log into a table; a wrong byte in the log only ends the store's history there
 facts_of(store_of("a"))
@@ -161,6 +163,24 @@ describe.each(["sid", "trixie"])(
         hasUser: true,
         passphrases: passphrase,
       });
+    });
+
+    test("reads the file systems of a store, and the ids of their pools", () => {
+      const { filesystems, pools } = seen["past"] as { filesystems: unknown; pools: TaggedPool[] };
+      const named = (name: string) => pools.find((pool) => pool.name === name);
+      expect(filesystems).toEqual([
+        {
+          name: "fs",
+          id: 1,
+          metadataPool: named("meta")?.id,
+          firstDataPool: named("first")?.id,
+          ranks: 1,
+        },
+      ]);
+      expect([named("first")?.isErasureCoded, named("coded")?.isErasureCoded]).toEqual([
+        false,
+        true,
+      ]);
     });
 
     test("finds eight wrong bytes wherever they are, and still reads the passphrases", () => {

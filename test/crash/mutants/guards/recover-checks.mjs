@@ -158,7 +158,7 @@ export const mutants = [
     name: "recover-opens-osds-unasked",
     what: "the recovery opens stopped OSDs although the user has declined",
     ...withStores("recover", "only after they were opened"),
-    find: "if (!(await run.confirm())) return false;\n    found =",
+    find: 'if (!(await run.confirm())) return "declined";\n    found =',
     put: "found =",
   },
   {
@@ -213,9 +213,9 @@ export const mutants = [
   {
     name: "recover-ignores-former-map",
     what: "the recovery stops all daemons although a damaged store shows that it will refuse",
-    ...withObstacles("recover", "has their map"),
-    find: "isCertain && obstacles.length > 0",
-    put: "false",
+    ...withObstacles("foresee", "has their map"),
+    find: "isLatest || ",
+    put: "",
   },
   {
     name: "recover-notices-cut-off-osd-late",

@@ -97,7 +97,7 @@ export const mutants = [
     name: "recover-strands-rooks-osds",
     what: "the recovery leaves Rook's OSDs looking for mons at the former addresses",
     ...inScene("recover", "another address"),
-    find: "rook !== undefined && cause !== undefined",
+    find: "cause !== undefined",
     put: "false",
   },
   {

@@ -142,20 +142,6 @@ export const mutants = [
     put: "",
   },
   {
-    name: "recover-guesses-first-pool",
-    what: "the recovery guesses the first data pool of a file system",
-    ...rules,
-    find: "tagged.find((pool) => pool === known.firstDataPool)",
-    put: "tagged[0]",
-  },
-  {
-    name: "recover-ignores-ranks",
-    what: "the recovery recovers one of several ranks",
-    ...rules,
-    find: "activeCount > 1",
-    put: "false",
-  },
-  {
     name: "recover-ignores-silent-node",
     what: "the recovery goes on although a node is not Ready",
     ...inScene("observe", "a node is not Ready"),

@@ -1,0 +1,40 @@
+import { inFile } from "../in-file.mjs";
+
+const test = "src/cli/recover/watch.test.ts";
+
+/** What `jackdaw recover` does and checks before it says "recovered". */
+export const mutants = [
+  ...inFile("src/cli/recover/recover.ts", test, [
+    [
+      "recover-end-keeps-former-mons",
+      "look for the former mons",
+      "if (cause !== undefined) await",
+      "if (false) await",
+    ],
+  ]),
+  ...inFile("src/cli/recover/recovery.ts", test, [
+    [
+      "recover-end-waits-beside-rook",
+      "GitOps starts Rook",
+      "clock.sleep(...call).then(checked)",
+      "clock.sleep(...call)",
+    ],
+  ]),
+  ...inFile("src/cli/recover/decide-start.ts", test, [
+    ["recover-end-believes-old-osd-map", "shows an OSD as up", " && hasReported", ""],
+    ["recover-end-needs-no-mgr", "mgr does not answer", "ceph.reported === undefined ?", "false ?"],
+    [
+      "recover-end-believes-old-fs-map",
+      "shows an MDS as active",
+      "hasReadyPod(start, mdsType.app, mds.name)",
+      "true",
+    ],
+  ]),
+  ...inFile("src/cli/recover/watch.ts", test, [
+    ["recover-end-claims-success", "still starting", "last.lacks.length === 0", "true"],
+    ["recover-end-hides-obstacles", "names the trouble", "causes.length > 0", "false"],
+  ]),
+  ...inFile("src/cli/recover/explain-start.ts", test, [
+    ["recover-end-advises-itself", "never advises", "advisesRecovery ?", "false ?"],
+  ]),
+];

@@ -1,0 +1,69 @@
+import { inFile } from "../in-file.mjs";
+
+const test = "src/cli/recover/filesystems.test.ts";
+
+/** The guards before a rebuild creates a file system on its former pools. */
+export const mutants = [
+  ...inFile("src/cli/recover/filesystems.ts", test, [
+    ["recover-ignores-ranks", "had several ranks", "activeCount > 1", "false"],
+    ["recover-fs-ignores-past-ranks", "had several ranks", "evidence.ranks <= 1", "true"],
+    [
+      "recover-fs-prefers-spec",
+      "newest evidence",
+      "evidence !== undefined && proven !== undefined",
+      "false",
+    ],
+    ["recover-fs-prefers-volumes", "newest evidence", " ?? evidence?.id", ""],
+    [
+      "recover-fs-believes-other-metadata",
+      "another file system",
+      "past.metadataPool === metadata.id",
+      "true",
+    ],
+    ["recover-fs-believes-other-data", "another file system", "id === past.firstDataPool", "true"],
+    ["recover-guesses-first-pool", "another pool than the status", "hint.pool !== ofSpec", "false"],
+    [
+      "recover-fs-ignores-status",
+      "another pool than the status",
+      "reported !== undefined",
+      "false",
+    ],
+    ["recover-fs-takes-foreign-pool", "the user's first pool", "return isOwn ?", "return true ?"],
+    [
+      "recover-fs-overrules-evidence",
+      "the user's first pool",
+      "return isDisproved ?",
+      "return false ?",
+    ],
+    ["recover-fs-guesses-id", "different ids", "volumeIds.length > 1", "false"],
+  ]),
+  ...inFile("src/cli/recover/foresee.ts", test, [
+    ["recover-fs-refuses-late", "believes none", "isLatest || doubts.includes(type)", "isLatest"],
+    [
+      "recover-fs-believes-discarded-store",
+      "believes none",
+      "isDiscarded(store, options)",
+      "false",
+    ],
+  ]),
+  ...inFile("src/cli/recover/foresee.ts", "src/cli/recover/foresee.test.ts", [
+    ["recover-fs-believes-later-status", "taken the place", "isReplaced ?", "false ?"],
+    ["recover-fs-believes-later-backup", "taken the place", "hasKeptOsd(maps, plan)", "true"],
+  ]),
+  ...inFile("src/cli/recover/recover.ts", test, [
+    [
+      "recover-fs-skips-last-check",
+      "with the pools' ids",
+      "facts, options);\n  if (refusals.length > 0)",
+      "facts, options);\n  if (false)",
+    ],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem/pools.ts", "src/kinds/ceph-filesystem/pools.test.ts", [
+    [
+      "recover-fs-commands-guess-pool",
+      "an earlier file system",
+      "oldest === dataPoolsOf(object)[0]",
+      "true",
+    ],
+  ]),
+];

@@ -97,3 +97,26 @@ export function runApplication(
     cluster,
   );
 }
+
+/**
+ * The Pod of the RBD driver's node plugin, as its DaemonSet would create it with these tolerations.
+ */
+export function runNodePlugin(
+  store: TypedStore,
+  nodeName: string,
+  tolerations: NonNullable<NonNullable<Pod["spec"]>["tolerations"]>,
+): void {
+  const app = "rook-ceph.rbd.csi.ceph.com-nodeplugin";
+  const ofDaemonSets = { key: "node.kubernetes.io/unreachable", operator: "Exists" };
+  store.create(Pod, {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { namespace: "default", name: `rbd-plugin-${nodeName}`, labels: { app } },
+    spec: {
+      nodeName,
+      hostNetwork: true,
+      containers: [{ name: "plugin", image: "cephcsi" }],
+      tolerations: [ofDaemonSets, ...tolerations],
+    },
+  });
+}

@@ -10,8 +10,9 @@ const entryOf = (address: string) => ({
 
 /**
  * Makes OSDs and MDSs refuse all clients at `10.0.0.1` or in `10.0.0.0/24` for so many
- * milliseconds; it replaces the end of an existing entry. OSDs drop their watches, and MDSs evict
- * them, also while they wait for clients to reconnect. The mons still answer them.
+ * milliseconds; an existing entry keeps its end, although Ceph answers with the new one. OSDs drop
+ * their watches, and MDSs evict them, also while they wait for clients to reconnect. The mons still
+ * answer them.
  */
 export async function block(ceph: Ceph, address: string, forMs: number): Promise<void> {
   // Ceph does not accept an integer as a fraction

@@ -30,7 +30,8 @@ export const blocklistHandlers: Readonly<SimHandlers> = {
     const isRemoval = text(call, "blocklistop") === "rm";
     if (isRemoval && state.blocklist?.delete(key) !== true) return "";
     changeOsdMap(state, now);
-    if (isRemoval) return "";
+    // an existing entry keeps its end
+    if (isRemoval || state.blocklist?.has(key) === true) return "";
     const until = Math.min(now + Number(command["expire"] ?? 3600) * 1000, latestMs);
     state.blocklist = (state.blocklist ?? new Map()).set(key, {
       ip,

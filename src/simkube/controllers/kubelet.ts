@@ -30,6 +30,8 @@ export interface KubeletOptions {
   readonly faults: Pick<SimFaults, "planOf">;
   readonly nodeOf: (pod: Pod) => Node | undefined;
   readonly isAlive: (node: Node) => boolean;
+  /** A Pod whose volumes the kubelet cannot unmount stays Terminating. */
+  readonly canUnmount: (pod: Pod, node: Node) => boolean;
 }
 
 /**
@@ -37,7 +39,7 @@ export interface KubeletOptions {
  * false) does nothing until it is back.
  */
 export function createKubelet(options: KubeletOptions): Kubelet {
-  const { store, clock, timing, behaviour, faults, nodeOf, isAlive } = options;
+  const { store, clock, timing, behaviour, faults, nodeOf, isAlive, canUnmount } = options;
   const lives = createPodLives({ store, clock, nodeOf, isAlive });
   const parts: ContainerParts = { store, clock, behaviour, faults, lives };
   const stopping = new Set<string>();
@@ -62,7 +64,8 @@ export function createKubelet(options: KubeletOptions): Kubelet {
           life.cancel = clock.after(timing.stopMs, () => {
             stopping.delete(uidOf(pod));
             const there = lives.there(pod);
-            if (there !== undefined) store.remove(PodKind, there.pod, true);
+            if (there !== undefined && canUnmount(there.pod, there.node))
+              store.remove(PodKind, there.pod, true);
           });
         }
         return;

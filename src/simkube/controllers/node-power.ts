@@ -1,6 +1,7 @@
 import type { Clock } from "../../kube/clock.ts";
 import { Node, Pod } from "../../kube/kinds.ts";
 import type { Agenda } from "./agenda.ts";
+import { detach } from "./csi-volumes.ts";
 import type { Kubelet } from "./kubelet.ts";
 import {
   evict,
@@ -21,6 +22,10 @@ export interface NodePower {
   watch(node: Node, wasOff: boolean): void;
   /** A node has got the taint `out-of-service`. */
   empty(name: string): void;
+  /** A node has lost that taint, so it gets its node plugins back. */
+  readmit(name: string): void;
+  /** A Pod of a node that is out of service has gone. */
+  podHasGone(name: string): void;
   stop(): void;
 }
 
@@ -41,6 +46,13 @@ export function createNodePower(options: {
 }): NodePower {
   const { store, clock, timing, agenda, kubelet, podsOn } = options;
   const lossTimers = new Map<string, () => void>();
+  const collectSoon = (name: string) => {
+    lossTimers.get(`collect ${name}`)?.();
+    lossTimers.set(
+      `collect ${name}`,
+      clock.after(collectedAfterMs, () => collect(store, name, podsOn(name))),
+    );
+  };
   return {
     watch: (node, wasOff) => {
       const name = node.metadata.name ?? "";
@@ -66,17 +78,18 @@ export function createNodePower(options: {
         );
       after(timing.nodeGraceMs, (now) => {
         tellLoss(store, now, podsOn(name), clock.now());
+        if (isOutOfService(now)) collectSoon(name);
         after(timing.evictionMs, () => evict(store, podsOn(name)));
       });
     },
     empty: (name) => {
       agenda.mark(`evict ${name}`, () => evict(store, podsOn(name), outOfService));
-      lossTimers.get(`collect ${name}`)?.();
-      lossTimers.set(
-        `collect ${name}`,
-        clock.after(collectedAfterMs, () => collect(store, name, podsOn(name))),
-      );
+      collectSoon(name);
     },
+    readmit: (name) => {
+      for (const pod of podsOn(name)) agenda.markObject(Pod, pod, (now) => kubelet.see(now));
+    },
+    podHasGone: (name) => agenda.mark(`detach ${name}`, () => detach(store, name, podsOn(name))),
     stop: () => {
       for (const cancel of lossTimers.values()) cancel();
     },
@@ -84,14 +97,16 @@ export function createNodePower(options: {
 }
 
 /**
- * Kubernetes stops waiting for the kubelet of a node that is out of service: its evicted Pods go,
- * and its volumes are detached.
+ * The Pod garbage collector removes the evicted Pods of a node that is out of service, but only
+ * while that node is not Ready.
  */
 function collect(store: TypedStore, name: string, pods: readonly Pod[]): void {
   const node = store.get(Node, { name });
-  if (node === undefined || !isOutOfService(node)) return;
-  if (!hasPower(node))
+  const isReady = node?.status?.conditions?.some(
+    ({ type, status }) => type === "Ready" && status === "True",
+  );
+  if (!isOutOfService(node)) return;
+  if (isReady !== true)
     for (const pod of pods.filter((each) => !isStaying(each))) store.remove(Pod, pod, true);
-  const { volumesAttached, ...status } = node.status ?? {};
-  if (volumesAttached !== undefined) store.setStatus(Node, node, status);
+  detach(store, name, pods);
 }

@@ -7,6 +7,7 @@ import type { KubeStore } from "../api/store.ts";
 import { type Agenda, createAgenda } from "./agenda.ts";
 import { reconcileBudget } from "./budgets.ts";
 import { claimsOf, keepClaim } from "./claims.ts";
+import { canUnmount } from "./csi-volumes.ts";
 import { establish } from "./establish.ts";
 import { createKubelet } from "./kubelet.ts";
 import { endNamespace, giveAccount } from "./namespaces.ts";
@@ -71,6 +72,7 @@ export function createSimControllers(options: SimControllersOptions): SimControl
     faults,
     nodeOf,
     isAlive: hasPower,
+    canUnmount: (pod, node) => canUnmount(store, node, pod, podsOn(node.metadata.name ?? "")),
   });
   const parts: Parts = {
     raw,
@@ -167,6 +169,9 @@ function onPod(parts: Parts, pod: Pod, isThere: boolean): void {
   parts.desk.see(pod, isThere);
   parts.workloads.markOwner(pod);
   markBudgets(parts, pod.metadata.namespace ?? "");
+  const name = pod.spec?.nodeName;
+  if (!isThere && name && isOutOfService(parts.store.get(Node, { name })))
+    parts.power.podHasGone(name);
   if (!isThere)
     for (const claim of claimsOf(parts.store, pod))
       parts.agenda.markObject(PersistentVolumeClaim, claim, (now) => keepClaim(parts, now));
@@ -186,6 +191,7 @@ function onNode(
   } else if (before === undefined || hasPower(before) !== hasPower(node))
     power.watch(node, isOff(before));
   if (isThere && isOutOfService(node) && !isOutOfService(before)) power.empty(name);
+  if (isThere && !isOutOfService(node) && isOutOfService(before)) power.readmit(name);
   if (isThere && before?.spec?.unschedulable !== node.spec?.unschedulable)
     agenda.mark(`cordon ${name}`, () => {
       const now = store.get(Node, { name });

@@ -97,6 +97,7 @@ export interface OperatorParts {
    * pass reads it.
    */
   readonly fencesDeadNodes?: boolean | undefined;
+  readonly fenceDelayMs?: number | undefined;
   /**
    * Privileges that daemons need for host directories; if missing, root is enough. Each pass reads
    * it.
@@ -288,6 +289,9 @@ function dependenciesOf(
     },
     get claimFields() {
       return parts.claimFields;
+    },
+    get fenceDelayMs() {
+      return parts.fenceDelayMs;
     },
     get fencesDeadNodes() {
       return parts.fencesDeadNodes;

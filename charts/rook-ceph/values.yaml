@@ -43,6 +43,8 @@ obcAllowAdditionalConfigFields: maxObjects,maxSize
 
 # Move applications off a dead node, and grant the rights for that; see docs/dead-nodes.md.
 fenceDeadNodes: false
+# How long a node may stay Unknown before the operator fences it, such as 2m. A fenced node needs a reboot.
+fenceDelay: 0s
 # Pods of the operator; one works. A second one takes over sooner when a node dies. Keep 1 while you replace Rook's operator.
 operatorReplicas: 1
 

@@ -92,6 +92,14 @@ spec:
           annotations:
             summary: "{{ $labels.kind }} {{ $labels.name }} in namespace {{ $labels.namespace }} has not been Ready for {{ humanizeDuration $value }}"
             description: The column MESSAGE of `kubectl get` says why, and what to do. Large updates also take longer than an hour. If the object has the label `ceph.rook.io/do-not-reconcile`, the operator ignores it; remove the label when your maintenance is over.
+        - alert: JackdawFencedNodeNeedsReboot
+          expr: max by (node) (jackdaw_fenced_node_needs_reboot) == 1
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: Node {{ $labels.node }} is back without a reboot, and stays fenced
+            description: Reboot the node; the operator then lifts the fence. Until then, the node can mount no volume of Ceph, its applications may run nowhere, and the operator fences no other node. Do not remove the taint or the entries of the blocklist, because the old mounts would write stale data.
         - alert: JackdawCertificateExpiring
           # a short-lived certificate gets a sixth of its life, because cert-manager renews it when a third is left
           expr: |

@@ -14,6 +14,7 @@ import { clientFiles, writeClientFiles } from "../ceph/client-config.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../ceph/librados/rados-connector.ts";
 import { shareAnswers } from "../ceph/share-answers.ts";
+import { createFenceGauge } from "../kinds/ceph-cluster/for-commands.ts";
 import { createCertificateGauges } from "../kinds/ceph-object-store/certificate-metrics.ts";
 import {
   ConfigurationError,
@@ -114,6 +115,7 @@ export async function runOperator(
   const settings = current();
   const usesLibrados = settings.cephTransport === "librados";
   const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
+  const gauges = [createCertificateGauges(registry), createFenceGauge(registry)];
   const parts: Omit<OperatorParts, "deviceIntervalMs" | "kube"> = {
     electionKube,
     connect: connectorOf(usesLibrados, client),
@@ -122,7 +124,9 @@ export async function runOperator(
     randomBytes: (bytes) => randomBytes(bytes),
     log,
     metrics,
-    onCache: createCertificateGauges(registry),
+    onCache: (cache) => {
+      for (const setCache of gauges) setCache(cache);
+    },
     namespace: settings.namespace,
     watchNamespace: settings.watchNamespace,
     cephPatienceMs: usesLibrados ? 300 : 10_000,
@@ -180,6 +184,9 @@ function withCurrentSettings(
     },
     get claimFields() {
       return current().claimFields;
+    },
+    get fenceDelayMs() {
+      return current().fenceDelayMs;
     },
     get fencesDeadNodes() {
       return current().fencesDeadNodes;

@@ -22,6 +22,7 @@ describe("settings", () => {
       hostAccess: { privileged: false },
       claimFields: ["maxObjects", "maxSize"],
       fencesDeadNodes: false,
+      fenceDelayMs: 0,
       inCluster: true,
     });
   });

@@ -85,6 +85,12 @@ export const settings = [
     value: "BOOL",
     about: "true: move applications off a dead node",
   },
+  {
+    flag: "fence-delay",
+    env: "JACKDAW_FENCE_DELAY",
+    value: "TIME",
+    about: "how long a node may be silent before it is fenced",
+  },
 ] as const satisfies readonly Setting[];
 
 type Flag = (typeof settings)[number]["flag"];
@@ -121,6 +127,8 @@ export interface Settings {
   /** The keys that a claim's `additionalConfig` may have. */
   readonly claimFields: readonly string[];
   readonly fencesDeadNodes: boolean;
+  /** Milliseconds for which a node that Kubernetes has marked `Unknown` is not fenced. */
+  readonly fenceDelayMs: number;
   /** Whether this process runs in a Pod of the cluster that it manages. */
   readonly inCluster: boolean;
 }
@@ -187,6 +195,7 @@ export function readSettings(
     ),
     fencesDeadNodes:
       oneOf("fence-dead-nodes", read("fence-dead-nodes") ?? "false", ["true", "false"]) === "true",
+    fenceDelayMs: durationOf("fence-delay", read("fence-delay") ?? "0"),
     inCluster,
   };
 }

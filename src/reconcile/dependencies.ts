@@ -62,6 +62,8 @@ export interface OperatorDependencies {
   readonly claimFields?: readonly string[] | undefined;
   /** Whether the operator fences dead nodes, and takes them out of service; not if missing. */
   readonly fencesDeadNodes?: boolean | undefined;
+  /** Milliseconds for which a silent node is not fenced; 0 if missing. */
+  readonly fenceDelayMs?: number | undefined;
   /** Privileges that daemons need for host directories; if missing, root is enough. */
   readonly hostAccess?: HostAccess | undefined;
 }

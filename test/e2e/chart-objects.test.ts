@@ -301,6 +301,39 @@ test.each(["rook-ceph", "rook-ceph-cluster"] as const)(
   },
 );
 
+describe("the node plugins of rook-ceph", () => {
+  const fence = {
+    key: "node.kubernetes.io/out-of-service",
+    operator: "Exists",
+    effect: "NoExecute",
+  };
+  const own = { key: "storage", operator: "Exists" };
+  const all = { operator: "Exists" };
+  const tolerating = (...tolerations: object[]) => ({ nodePlugin: { tolerations } });
+
+  test.each([
+    ["do not tolerate a fence while fencing is off", false, { defaults: tolerating(own) }, [own]],
+    ["tolerate a fence", true, {}, [fence]],
+    ["keep the default tolerations", true, { defaults: tolerating(own) }, [own, fence]],
+    [
+      "keep their own",
+      true,
+      { defaults: tolerating(all), rbd: { spec: tolerating(own) } },
+      [own, fence],
+    ],
+    ["do not change if they tolerate everything", true, { defaults: tolerating(all) }, [all]],
+  ])("%s", async (_name, fenceDeadNodes, drivers, expected) => {
+    const values = { fenceDeadNodes, csi: { drivers: { enabled: true, ...drivers } } };
+
+    const objects = await renderValues("rook-ceph", values);
+
+    expect(objects["Driver rook-ceph.rbd.csi.ceph.com"]).toHaveProperty(
+      "spec.nodePlugin.tolerations",
+      expected,
+    );
+  });
+});
+
 describe("on OpenShift", () => {
   const args = ["--api-versions", "security.openshift.io/v1", "--namespace", "storage"];
 

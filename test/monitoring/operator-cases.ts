@@ -73,6 +73,12 @@ export const operatorCases: AlertCases = {
     { fires: certificate(-11, 1), silent: certificate(-8, 4), labels: ofCertificate },
     { fires: certificate(-366, -1), silent: certificate(-1, 364), labels: ofCertificate },
   ],
+  JackdawFencedNodeNeedsReboot: {
+    fires: fromOperator({ 'jackdaw_fenced_node_needs_reboot{node="node3"}': "0x2 1x200" }),
+    // the node is still dead
+    silent: fromOperator({ 'jackdaw_fenced_node_needs_reboot{node="node3"}': "0x200" }),
+    labels: { node: "node3" },
+  },
   JackdawObjectNotReady: {
     fires: {
       ...fromOperator({ [notReady]: "3700x200" }),

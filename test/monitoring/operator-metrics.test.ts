@@ -54,6 +54,13 @@ describe("with the metrics of a running operator", () => {
     expect(valueIn(samples)).toBe(0);
   });
 
+  test("a fenced node needs a reboot while its kubelet reports, and not while it is silent", () => {
+    const series = 'jackdaw_fenced_node_needs_reboot{node="node4"}';
+    const valueIn = (all: readonly Sample[]) => all.find((each) => each.series === series)?.value;
+
+    expect([samplesOf(early), samples].map(valueIn).map(Number)).toEqual([1, 0]);
+  });
+
   test("the certificate of a store has its validity, which is a year and a minute", () => {
     const at = (end: string) => {
       const series = `jackdaw_certificate_not_${end}_timestamp_seconds{namespace="rook-ceph",name="store",secret="tls"}`;

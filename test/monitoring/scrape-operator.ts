@@ -2,13 +2,17 @@ import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { assembleOperator } from "../../src/assemble-operator.ts";
+import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metrics.ts";
+import { fenceRecord } from "../../src/kinds/ceph-cluster/dead-nodes/record.ts";
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
-import { Secret } from "../../src/kube/kinds.ts";
+import { ConfigMap, Node, Secret } from "../../src/kube/kinds.ts";
 import { silentLogger } from "../../src/kube/logger.ts";
 import { createRuntimeMetrics } from "../../src/runtime/metrics/metrics.ts";
 import { registerProcessMetrics } from "../../src/runtime/metrics/process-metrics.ts";
 import { makeCertificate } from "../../src/simkube/http/certificate.ts";
+import { typedStore } from "../../src/simkube/index.ts";
 import { base64 } from "../../src/text.ts";
+import { setPower } from "../support/applications.ts";
 import { createTestWorld } from "../support/test-world.ts";
 
 /**
@@ -16,7 +20,17 @@ import { createTestWorld } from "../support/test-world.ts";
  * time.
  */
 export async function scrapeOperator(...seconds: readonly number[]): Promise<string[]> {
-  const { kube, ceph, clock } = await createTestWorld({ devices: { node1: ["sdb"] } });
+  const { kube, ceph, clock, sim } = await createTestWorld({
+    devices: { node1: ["sdb"] },
+    nodes: 4,
+  });
+  // node4 is dead, and has a fence in the record
+  const taints = [{ key: "spare", effect: "NoSchedule" }];
+  await kube.mergePatch(Node, { name: "node4" }, { spec: { taints } });
+  setPower(typedStore(sim.store), "node4", "off");
+  const since = new Date(clock.now() + 60_000).toISOString();
+  const fence = { node: "node4", bootID: "192.0.2.4/1", addresses: ["192.0.2.4"], since };
+  await kube.create(ConfigMap, fenceRecord("rook-ceph", fence));
   const { cert, key } = await makeCertificate(clock.now());
   const data = { "tls.crt": base64(cert), "tls.key": base64(key) };
   const named = (name: string) => ({ namespace: "rook-ceph", name });
@@ -40,6 +54,7 @@ export async function scrapeOperator(...seconds: readonly number[]): Promise<str
   const metrics = createRuntimeMetrics(registry);
   // the simulation has no HTTP client, which reports its requests
   metrics.kubeRequest({ verb: "list", kind: "Pod", code: "200", seconds: 0.01 });
+  const gauges = [createCertificateGauges(registry), createFenceGauge(registry)];
   const { manager } = assembleOperator({
     kube,
     connect: () => ceph,
@@ -48,7 +63,9 @@ export async function scrapeOperator(...seconds: readonly number[]): Promise<str
     randomBytes: (count) => randomBytes(count),
     log: silentLogger,
     metrics,
-    onCache: createCertificateGauges(registry),
+    onCache: (cache) => {
+      for (const setCache of gauges) setCache(cache);
+    },
     namespace: "rook-ceph",
     cephPatienceMs: 300,
     deviceIntervalMs: 0,

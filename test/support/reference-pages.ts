@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Registry } from "prom-client";
 import { parseAllDocuments } from "yaml";
+import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metrics.ts";
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
@@ -58,6 +59,7 @@ function metricsPage(): string {
   const registry = new Registry();
   createRuntimeMetrics(registry);
   createCertificateGauges(registry);
+  createFenceGauge(registry);
   registerProcessMetrics(registry);
   const metrics: readonly Metric[] = registry.getMetricsAsArray();
   const rows = metrics.map(({ name, type, labelNames = [], help }) => [

@@ -56,6 +56,10 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
     "`false`",
     "`true`: [move applications off a dead node](../dead-nodes.md); needs the rights in `manifests/fencing.yaml`",
   ],
+  "fence-delay": [
+    "`0`",
+    "how long a node may stay `Unknown` before the operator [fences it](../dead-nodes.md#short-outages), such as `2m`",
+  ],
   "selinux-options": [
     "–",
     "SELinux options of every daemon, such as `type=spc_t,level=s0`, to give daemons access to host paths without running privileged",
@@ -104,7 +108,7 @@ ${markdownTable(["flag", "environment", "default", "meaning"], flags)}
 
 The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. The operator uses the first
 value that it finds: in a flag, in the ConfigMap, in the environment. It watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
-\`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\`, \`JACKDAW_FENCE_DEAD_NODES\` and \`JACKDAW_SELINUX_OPTIONS\` take effect at once, the others when the operator restarts:
+\`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\`, \`JACKDAW_FENCE_DEAD_NODES\`, \`JACKDAW_FENCE_DELAY\` and \`JACKDAW_SELINUX_OPTIONS\` take effect at once, the others when the operator restarts:
 
 \`\`\`sh
 kubectl -n rook-ceph patch configmap rook-ceph-operator-config --type merge -p '{"data":{"ROOK_LOG_LEVEL":"DEBUG"}}'

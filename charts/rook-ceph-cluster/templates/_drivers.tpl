@@ -19,6 +19,9 @@ that it leaves alone, whether it creates them for the operator's release (`isDef
   {{- $owners := include "common.csiOwners" $place | fromJson }}
   {{- $_ := set $plan "foreign" $owners.foreign }}
   {{- $deferred := lookup "v1" "ConfigMap" $namespace "rook-ceph-csi-deferred-drivers" }}
+  {{- $settings := lookup "v1" "ConfigMap" $namespace "rook-ceph-operator-config" }}
+  {{- $fences := eq (dig "data" "JACKDAW_FENCE_DEAD_NODES" "" $settings) "true" }}
+  {{- $input := set (set (omit $place) "fences" $fences) "foreign" $owners.foreign }}
   {{- $wanted := dict }}
   {{- if $deferred }}
     {{- /* A hook does not become part of this release. */}}
@@ -29,10 +32,10 @@ that it leaves alone, whether it creates them for the operator's release (`isDef
       {{- if and (has (dir $key) (list "Driver" "OperatorConfig")) (not (hasKey $owners.own $key)) }}{{ $_ := set $wanted $key $spec }}{{ end }}
     {{- end }}
   {{- else if or (eq $enabled "true") $owners.own }}
-    {{- $wanted = include "common.csiSpecs" $place | fromJson }}
+    {{- $wanted = include "common.csiSpecs" $input | fromJson }}
   {{- else if $owners.foreign }}
   {{- else if lookup "v1" "ConfigMap" $namespace "rook-csi-operator-image-set-configmap" }}
-    {{- $wanted = include "common.csiSpecs" $place | fromJson }}
+    {{- $wanted = include "common.csiSpecs" $input | fromJson }}
   {{- else }}
     {{- /* also where Helm cannot look, and so cannot rule out other drivers */}}
     {{- $_ := set $plan "lacks" "images" }}

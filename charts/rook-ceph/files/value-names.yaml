@@ -20,6 +20,7 @@ rbacEnable: {}
 bucketClaimNamespaces: {}
 obcAllowAdditionalConfigFields: {}
 fenceDeadNodes: {}
+fenceDelay: {}
 operatorReplicas: {}
 hostpathRequiresPrivileged: {}
 discoveryDaemonInterval: {}

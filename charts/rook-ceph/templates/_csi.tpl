@@ -38,11 +38,35 @@ The templates below take the `root`, the operator's `namespace`, the `prefix` of
 what this chart creates for the drivers.
 */}}
 
-{{- /* The specs that csi.drivers asks for, as JSON: a map by `KIND/NAME`. */}}
+{{- /*
+Lets a node `plugin` stay on a fenced node: without it, the kubelet of a node that returns cannot unmount volumes, and their Pods never end.
+A Driver's tolerations replace those of the OperatorConfig, so the plugin also gets the `inherited` ones.
+*/}}
+{{- define "common.tolerateFence" }}
+{{- $fence := dict "key" "node.kubernetes.io/out-of-service" "operator" "Exists" "effect" "NoExecute" }}
+{{- $tolerations := ternary .inherited .plugin.tolerations (kindIs "invalid" .plugin.tolerations) | default list }}
+{{- $isTolerated := false }}
+{{- range $tolerations }}
+{{- $matches := and (eq (.operator | default "") "Exists") (eq (.key | default $fence.key) $fence.key) (eq (.effect | default $fence.effect) $fence.effect) }}
+{{- if and $matches (kindIs "invalid" .tolerationSeconds) }}{{ $isTolerated = true }}{{ end }}
+{{- end }}
+{{- if not $isTolerated }}{{ $_ := set .plugin "tolerations" (append $tolerations $fence) }}{{ end }}
+{{- end }}
+
+{{- /*
+The specs that csi.drivers asks for, as JSON: a map by `KIND/NAME`. It also takes `fences`, which says whether the operator fences dead nodes,
+and the `foreign` objects of common.csiOwners.
+*/}}
 {{- define "common.csiSpecs" }}
 {{- $values := .root.Values.csi.drivers }}
 {{- $defaults := merge (deepCopy $values.defaults) (dict "imageSet" (dict "name" "rook-csi-operator-image-set-configmap")) }}
 {{- $specs := dict "OperatorConfig/ceph-csi-operator-config" (dict "driverSpecDefaults" $defaults) }}
+{{- $inherited := (get $defaults "nodePlugin" | default dict).tolerations }}
+{{- $hasForeignDefaults := hasKey .foreign "OperatorConfig/ceph-csi-operator-config" }}
+{{- if and .fences (or $hasForeignDefaults (kindIs "invalid" $inherited)) (.root.Capabilities.APIVersions.Has "csi.ceph.io/v1/OperatorConfig") }}
+{{- $live := lookup "csi.ceph.io/v1" "OperatorConfig" .namespace "ceph-csi-operator-config" }}
+{{- $inherited = dig "spec" "driverSpecDefaults" "nodePlugin" "tolerations" list $live }}
+{{- end }}
 {{- range $type := list "rbd" "cephfs" "nfs" }}
 {{- $driver := index $values $type }}
 {{- if $driver.enabled }}
@@ -50,6 +74,7 @@ what this chart creates for the drivers.
 {{- range $plugin, $part := dict "ctrlplugin" "controllerPlugin" "nodeplugin" "nodePlugin" }}
 {{- $_ := set $spec $part (merge (get $spec $part | default dict) (dict "serviceAccountName" (printf "rook-ceph-csi-%s-%s" $type $plugin))) }}
 {{- end }}
+{{- if and $.fences (ne $type "nfs") }}{{ include "common.tolerateFence" (dict "plugin" $spec.nodePlugin "inherited" $inherited) }}{{ end }}
 {{- $_ := set $specs (printf "Driver/%s.%s.csi.ceph.com" $.prefix $type) $spec }}
 {{- end }}
 {{- end }}

@@ -12,7 +12,8 @@ Argo CD can, so `helm template` defers nothing.
 {{- $specs := dict }}
 {{- $foreign := dict }}
 {{- if .Values.csi.drivers.enabled }}
-{{- range $key, $spec := include "common.csiSpecs" $place | fromJson }}
+{{- $input := set (set (omit $place) "fences" .Values.fenceDeadNodes) "foreign" $owners.foreign }}
+{{- range $key, $spec := include "common.csiSpecs" $input | fromJson }}
 {{- if hasKey $owners.foreign $key }}{{ $_ := set $foreign $key (get $owners.foreign $key) }}{{ else }}{{ $_ := set $specs $key $spec }}{{ end }}
 {{- end }}
 {{- end }}

@@ -5,6 +5,7 @@
   "ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS" (.Values.obcAllowAdditionalConfigFields | default .defaults.obcAllowAdditionalConfigFields)
   "ROOK_DISCOVER_DEVICES_INTERVAL" (.Values.discoveryDaemonInterval | default .defaults.discoveryDaemonInterval) }}
 {{- if .Values.fenceDeadNodes }}{{ $_ := set $settings "JACKDAW_FENCE_DEAD_NODES" "true" }}{{ end }}
+{{- if and .Values.fenceDeadNodes .Values.fenceDelay }}{{ $_ := set $settings "JACKDAW_FENCE_DELAY" .Values.fenceDelay }}{{ end }}
 {{- /* These have no effect. The operator's log says what happens instead: Argo CD and Flux do not show the notes after the installation. */}}
 {{- range $name, $key := dict
   "allowLoopDevices" "ROOK_CEPH_ALLOW_LOOP_DEVICES"

@@ -64,6 +64,18 @@ describe("jackdaw manifests", () => {
     );
   });
 
+  test("only --fence-dead-nodes lets the node plugins stay on a fenced node", () => {
+    const key = "node.kubernetes.io/out-of-service";
+    const tolerations = [{ key, operator: "Exists", effect: "NoExecute" }];
+    const driver = {
+      spec: { nodePlugin: { priorityClassName: "system-node-critical", tolerations } },
+    };
+    const drivers = printed(...image, "--fence-dead-nodes").filter(({ kind }) => kind === "Driver");
+
+    expect(drivers).toMatchObject([driver, driver]);
+    expect(JSON.stringify(printed(...image))).not.toContain(key);
+  });
+
   test("marks the policy and its binding, so that Argo CD and Flux do not prune them", () => {
     const annotations = {
       "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",

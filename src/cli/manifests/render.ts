@@ -1,4 +1,6 @@
 import { parseAllDocuments, stringify } from "yaml";
+import type { Driver } from "../../csi/observe/drivers.ts";
+import { fenceToleration } from "../../csi/observe/out-of-service.ts";
 import { type ConfigMap, type KubeObject, keyOf } from "../../kube/index.ts";
 import { configName } from "../operator-config/operator-config.ts";
 import type { ManifestOptions } from "./read-options.ts";
@@ -46,7 +48,7 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
   const objects = texts
     .flatMap((text) => parseAllDocuments(text))
     .map((document) => document.toJS() as KubeObject)
-    .map((object) => (hasFencing ? withFencing(object) : object));
+    .map((object) => (hasFencing ? withFenceToleration(withFencing(object)) : object));
   const written = publishedImage(files) ?? unpublished;
   const replace = (key: unknown, value: unknown) => {
     if (key === "namespace" && value === inFiles.namespace) return namespace;
@@ -86,4 +88,12 @@ function withFencing(
   return isConfig
     ? { ...object, data: { ...object.data, JACKDAW_FENCE_DEAD_NODES: "true" } }
     : object;
+}
+
+/** Lets the node plugin stay on a fenced node, if the object is a Driver. */
+function withFenceToleration(object: Driver): Driver {
+  if (object.kind !== "Driver") return object;
+  const plugin = object.spec?.nodePlugin;
+  const tolerations = [...(plugin?.tolerations ?? []), fenceToleration];
+  return { ...object, spec: { ...object.spec, nodePlugin: { ...plugin, tolerations } } };
 }

@@ -4,6 +4,7 @@ import {
   defineKind,
   type KubeObject,
   type Node,
+  type Pod,
   type Stored,
   type StoredReader,
 } from "../../kube/index.ts";
@@ -13,6 +14,7 @@ import { driverSuffix } from "./volumes.ts";
 export interface DriverSpec {
   /** For CephFS volumes whose ClientProfile has no options of its own. */
   readonly kernelMountOptions?: Readonly<Record<string, string>>;
+  readonly nodePlugin?: { readonly tolerations?: NonNullable<Pod["spec"]>["tolerations"] };
 }
 
 /**

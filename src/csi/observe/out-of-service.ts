@@ -1,28 +1,17 @@
+import { isOwnTaint, outOfService } from "../../daemons/fence-taint.ts";
 import type { Node } from "../../kube/index.ts";
 
-export type Taint = NonNullable<NonNullable<Node["spec"]>["taints"]>[number];
+export { isOwnTaint, outOfService, type Taint, taintFor } from "../../daemons/fence-taint.ts";
 
 /**
- * With this taint, Kubernetes deletes a node's Pods and detaches its volumes without waiting for
- * its kubelet.
+ * The kubelet needs a CSI driver's node plugin to unmount a volume. With this toleration, the Pods
+ * of a fenced node that returns can end, and so start elsewhere.
  */
-export const outOfService = "node.kubernetes.io/out-of-service";
-
-/** The policy in manifests/fencing.yaml allows the operator no other values. */
-const ownPrefix = "jackdaw-";
-
-/** The taint that the operator sets. Its value names the boot that was fenced. */
-export function taintFor(bootID: string): Taint {
-  return {
-    key: outOfService,
-    value: `${ownPrefix}${bootID.replace(/\W/g, "-")}`,
-    effect: "NoExecute",
-  };
-}
-
-/** Whether the operator has set this taint. */
-export const isOwnTaint = ({ key, value }: Taint): boolean =>
-  key === outOfService && value?.startsWith(ownPrefix) === true;
+export const fenceToleration = {
+  key: outOfService,
+  operator: "Exists",
+  effect: "NoExecute",
+} as const;
 
 /** Whether the operator has taken the node out of service. */
 export const hasOwnTaint = (node: Node | undefined): boolean =>

@@ -1,7 +1,7 @@
 import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 import { timeOf } from "../pod/pods.ts";
 import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
-import { nodeTrouble } from "./node-trouble.ts";
+import { fenceTrouble, nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
 
 /**
@@ -13,7 +13,7 @@ export function nodeRefusal(
   placement: { affinity?: Affinity; tolerations?: readonly Toleration[] },
   field: string,
 ): Trouble | undefined {
-  const trouble = nodeTrouble(node);
+  const trouble = nodeTrouble(node) ?? fenceTrouble(node);
   if (trouble !== undefined) return trouble;
   if (node.status?.conditions?.some((c) => c.type === "Ready") !== true)
     return {

@@ -1,4 +1,5 @@
-import type { Node } from "../../kube/index.ts";
+import type { Node, Stored } from "../../kube/index.ts";
+import { isTaintedUntilBoot } from "../fence-taint.ts";
 import type { Trouble } from "./trouble.ts";
 
 /** Why a node runs no Pods; undefined if it is ready or no kubelet reports its status. */
@@ -11,4 +12,10 @@ export function nodeTrouble(node: Node): Trouble | undefined {
     detail: ready.message,
     help: "bring the node back up; if it is permanently lost, delete its Node object",
   };
+}
+
+/** Undefined unless the operator has fenced the node. To remove that taint is no remedy. */
+export function fenceTrouble(node: Stored<Node>): Trouble | undefined {
+  if (!isTaintedUntilBoot(node)) return undefined;
+  return { what: "is fenced", since: undefined, help: `reboot ${node.metadata.name}` };
 }

@@ -4,7 +4,7 @@ import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { type Advice, advise, command, type Help } from "./advice.ts";
 import { explainExit } from "./explain-exit.ts";
 import { lastWords, remedyFor } from "./last-words.ts";
-import { nodeTrouble } from "./node-trouble.ts";
+import { fenceTrouble, nodeTrouble } from "./node-trouble.ts";
 import type { AnswerCodes } from "./script-answer.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
@@ -68,7 +68,7 @@ export function podTroubleOf(
       ? hostnameOf(n) === pinned
       : n.metadata.name === pod.spec.nodeName,
   );
-  const lost = node && !isReady(pod) ? nodeTrouble(node) : undefined;
+  const lost = node && !isReady(pod) ? (nodeTrouble(node) ?? fenceTrouble(node)) : undefined;
   const ending = endingTrouble(pod, now, lost);
   if (ending !== undefined || pod.metadata.deletionTimestamp !== undefined) return ending;
   const scheduled = pod.status?.conditions?.find((c) => c.type === "PodScheduled");

@@ -1,7 +1,10 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this
 // folder may import a topic.
 export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
+export { fencedNodes } from "./dead-nodes/fenced-nodes.ts";
 export { leftOverFences } from "./dead-nodes/left-over.ts";
+export { createFenceGauge } from "./dead-nodes/metrics.ts";
+export { type Fence, readRecord as readFences } from "./dead-nodes/record.ts";
 export { type ExhaustedBudget, exhaustedBudgets, lastingMs } from "./drain/exhausted-budgets.ts";
 export { remedyForBudget } from "./drain/explain.ts";
 export { nodeAddresses } from "./mon/network/node-address.ts";

@@ -82,6 +82,7 @@ export async function observe(
     warnings: await warningsAbout(deps.live, { pods, jobs, now }),
     deviceIntervalMs: deps.deviceIntervalMs,
     fencesDeadNodes: deps.fencesDeadNodes,
+    fenceDelayMs: deps.fenceDelayMs,
     daemonTypes: deps.daemonTypes,
   };
   const connection = await connect(deps, seen, (ceph) =>

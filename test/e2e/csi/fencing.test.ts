@@ -36,6 +36,8 @@ async function isOutOfService({ name }: Guest): Promise<boolean> {
   return spec?.taints?.some(({ key }) => key === "node.kubernetes.io/out-of-service") === true;
 }
 
+const bootOf = (node: Guest) => node.run("cat /proc/sys/kernel/random/boot_id");
+
 /** The node that has the writer, and the one that has not. */
 async function guests(): Promise<{ readonly busy: Guest; readonly idle: Guest }> {
   const isFirst = (await movingWriter.pod()).spec?.nodeName === kernelNode.name;
@@ -106,6 +108,7 @@ const write = (node: Guest, { file, block }: Probe, words: string) =>
     `dd of="${file}" bs=4096 seek=${block} conv=sync,notrunc,fsync oflag=direct status=none`,
     { input: words, seconds: 180 },
   );
+const refusedWrite = /ended with 1: dd: .*(Input\/output error|Permission denied|shutdown)/;
 const read = (node: Guest, { file, block }: Probe) =>
   node.run(`dd if="${file}" bs=4096 skip=${block} count=1 iflag=direct status=none | tr -d '\\0'`);
 
@@ -197,6 +200,39 @@ beforeAll(async () => {
 afterAll(() => testCluster.down());
 
 describe("with fenceDeadNodes, a StatefulSet that writes to an RBD and a CephFS volume", () => {
+  test("leaves a node that returns as soon as it has the taint, without a reboot", async () => {
+    const { busy, idle } = await guests();
+    const boot = await bootOf(busy);
+    await write(busy, probes.block, "in time");
+    await busy.setLink("down");
+    const last = await movingWriter.lastWriteOn(busy);
+    // this write waits in the kernel until the node reaches Ceph again
+    const lateWrite = write(busy, probes.block, "too late").then(() => "accepted", String);
+    const isTainted = async () => expect(await isOutOfService(busy)).toBe(true);
+    await eventually("the node has the taint", isTainted, { seconds: 240, everyMs: 300 });
+
+    await busy.setLink("up");
+
+    expect(await lateWrite).toMatch(refusedWrite);
+    await kubectl(["wait", "--for=condition=Ready", `node/${busy.name}`, "--timeout=100s"]);
+    const { spec } = await movingWriter.pod();
+    process.stdout.write(`when ${busy.name} was Ready again, the Pod was on ${spec?.nodeName}\n`);
+    const hasMoved = async () => expect((await movingWriter.pod()).spec?.nodeName).toBe(idle.name);
+    await eventually("the Pod is on the other node", hasMoved, slowly);
+    await eventually("it writes there", () => movingWriter.firstWrite(), slowly);
+    await movingWriter.verify(last);
+    expect(await read(idle, probes.block)).toBe("in time");
+    const isUnmounted = async () =>
+      expect(await busy.run("cat /proc/mounts; ls /dev")).not.toMatch(/rbd0| ceph /);
+    await eventually("the kubelet has unmounted both volumes", isUnmounted, slowly);
+    expect(await bootOf(busy)).toBe(boot);
+    expect(await blocklist()).toContain(`${busy.address}:0/0`);
+    await says(`node ${busy.name} is back without a reboot`);
+
+    await busy.reboot();
+    await expectInService(busy);
+  });
+
   test("stays on a node whose kubelet has stopped", async () => {
     const [{ busy }, before] = await Promise.all([guests(), movingWriter.pod()]);
 
@@ -242,9 +278,7 @@ describe("with fenceDeadNodes, a StatefulSet that writes to an RBD and a CephFS 
     await cutOff.setLink("up");
 
     for (const probe of Object.values(probes)) {
-      await expect(write(cutOff, probe, "too late")).rejects.toThrow(
-        /ended with 1: dd: .*(Input\/output error|Permission denied|shutdown)/,
-      );
+      await expect(write(cutOff, probe, "too late")).rejects.toThrow(refusedWrite);
       expect(await read(other, probe)).toBe("in time");
     }
     await movingWriter.verify();

@@ -5,8 +5,9 @@ import { clientSessions } from "../../../src/ceph/commands/mon.ts";
 import { osdDump } from "../../../src/ceph/commands/osd.ts";
 import { blockedIn } from "../../../src/csi/observe/client-addresses.ts";
 import { outOfService, taintFor } from "../../../src/csi/observe/out-of-service.ts";
-import { fenceEnd, unblocked } from "../../../src/kinds/ceph-cluster/dead-nodes/decide-standing.ts";
+import { fenceEnd, unblocked } from "../../../src/kinds/ceph-cluster/dead-nodes/entries.ts";
 import { osdsWithout } from "../../../src/kinds/ceph-cluster/dead-nodes/observe.ts";
+import { expectFirstEndsStay } from "../../contract/blocklist-contract.ts";
 import { eventually } from "../support/eventually.ts";
 import { withHelmBench } from "../support/helm-bench.ts";
 import { startRgwAlone } from "../support/rgw-alone.ts";
@@ -79,7 +80,7 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
 
       for (const each of fence.addresses) await block(ceph, each, fenceEnd - Date.now());
       const osdMap = await osdDump(ceph);
-      expect(unblocked(fence, osdMap)).toEqual([]);
+      expect(unblocked(fence.addresses, osdMap)).toEqual([]);
       await eventually("the OSD has the fence", async () =>
         expect(await osdsWithout(ceph, fence, osdMap)).toEqual([]),
       );
@@ -99,6 +100,8 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
       for (const each of fence.addresses) await unblock(ceph, each);
       const left = blockedIn(await osdDump(ceph)).filter(({ scope }) => scope !== "client");
       expect(left.map((each) => each.address)).toEqual([`${address}/32`]);
+
+      await expectFirstEndsStay(ceph);
     } finally {
       await stop();
     }

@@ -20,7 +20,14 @@ import type { World } from "../pass/world.ts";
 
 /** The addresses of all nodes, each as `10.0.0.1` or `10.244.1.0/24`. */
 export interface NodeAddresses {
+  /** Those that a fence blocks. */
   readonly of: (node: Node) => string[];
+  /** The node's public addresses that other nodes have, too. A fence leaves them out. */
+  readonly sharedBy: (node: Node) => string[];
+  /** The first other node that has this shared address. */
+  readonly otherBehind: (node: Node, address: string) => string;
+  /** Whether the CNI has taken the addresses of Ceph's Pods from the `podCIDRs` of their nodes. */
+  readonly usesPodRanges: boolean;
   /**
    * Whether the kind of network, or an annotation, says that the node's clients have no other
    * address.
@@ -36,11 +43,16 @@ type Network = Pick<World, "nodes" | "pods">;
 export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   const usesPodRanges = followsPodRanges({ nodes, pods });
   // nodes behind one router have the same public address
-  const publicUsers = Map.groupBy(nodes.flatMap(publicAddresses), (address) => address);
-  const isShared = (node: Node, address: string) =>
-    (publicUsers.get(address)?.length ?? 0) > 1 && publicAddresses(node).includes(address);
+  const publicUsers = Map.groupBy(
+    nodes.flatMap((node) => publicAddresses(node).map((address) => ({ address, node }))),
+    ({ address }) => address,
+  );
+  const nodesBehind = (address: string) =>
+    (publicUsers.get(address) ?? []).map(({ node }) => node.metadata.name);
+  const sharedBy = (node: Node) =>
+    publicAddresses(node).filter((address) => nodesBehind(address).length > 1);
   const of = (node: Node) =>
-    addressesOf(node, usesPodRanges).filter((address) => !isShared(node, address));
+    addressesOf(node, usesPodRanges).filter((address) => !sharedBy(node).includes(address));
   const mons = pods.filter((pod) => appOf(pod) === apps.mon);
   const areMonsOnHosts = mons.length > 0 && mons.every(({ spec }) => spec?.hostNetwork === true);
   const hasSecondNetwork = nodes.some((node) =>
@@ -50,6 +62,10 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
     areMonsOnHosts
       ? !hasSecondNetwork || monAddressOf(node).length > 0
       : usesPodRanges || hasCniAnnotation(node);
+  // A node may reach the mons through its router, unless they are behind that router, too.
+  const areMonsBehind = (address: string) =>
+    mons.every(({ spec }) => !spec?.nodeName || nodesBehind(address).includes(spec.nodeName));
+  const mayUseRouter = (node: Node) => areMonsOnHosts && !sharedBy(node).every(areMonsBehind);
   const inPods = Map.groupBy(
     pods.filter((pod) => !hasEnded(pod)),
     ({ spec }) => spec?.nodeName,
@@ -60,7 +76,13 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   ];
   return {
     of,
-    areComplete: (node) => isDeclared(node) || isPlain(node),
+    sharedBy,
+    otherBehind: (node, address) =>
+      nodesBehind(address).find((name) => name !== node.metadata.name) ?? "",
+    usesPodRanges,
+    areComplete: (node) =>
+      isDeclared(node) ||
+      (listedByUser(node) !== undefined && isPlain(node) && !mayUseRouter(node)),
     otherUser: (name, addresses) =>
       nodes.find((node) => node.metadata.name !== name && overlap(addresses, usedBy(node)))
         ?.metadata.name,
@@ -71,12 +93,18 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
  * Whether a user has listed the node's further addresses, without a mistake. The empty list says
  * that it has none.
  */
-export function isDeclared({ metadata }: Node): boolean {
-  const text = metadata.annotations?.[addressesAnnotation];
-  return (
-    text !== undefined &&
-    (text.match(/[^\s,]+/g) ?? []).every((each) => parseAddress(each) !== undefined)
-  );
+export function isDeclared(node: Node): boolean {
+  const hasAnnotation = node.metadata.annotations?.[addressesAnnotation] !== undefined;
+  return hasAnnotation && listedByUser(node) !== undefined;
+}
+
+/**
+ * The addresses in the node's annotation, if it has one; undefined if one of them is no address.
+ */
+export function listedByUser({ metadata }: Node): string[] | undefined {
+  const words = metadata.annotations?.[addressesAnnotation]?.match(/[^\s,]+/g) ?? [];
+  const addresses = words.flatMap((each) => parseAddress(each) ?? []);
+  return addresses.length === words.length ? addresses : undefined;
 }
 
 const reported = ({ status }: Node, wanted: string) =>

@@ -11,15 +11,9 @@ import {
 } from "../../../csi/observe/out-of-service.ts";
 import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { Node, Stored } from "../../../kube/index.ts";
+import { isOwnEntry, rangeOf, unblocked } from "./entries.ts";
 import type { Fence } from "./record.ts";
 
-/**
- * Every entry of the blocklist has an end, at the latest in 2106. This one, the start of 2100, also
- * tells the operator's entries from those of others.
- */
-export const fenceEnd = 4_102_444_800_000;
-/** What the clocks of the operator and the mons may differ by. */
-const dayMs = 86_400_000;
 /** The length of the ranges that the drivers add with `enableFencing`. */
 const ofDriversMs = 94_670_856_000;
 /**
@@ -62,7 +56,9 @@ export function planFence(fence: Fence, { isOn, node, osdMap, now }: Standing): 
   if (why !== undefined && isLeft)
     return { type: "report", why, addresses: entries.map(({ address }) => address) };
   const hasBegun =
-    isLeft || fence.isInForce === true || unblocked(fence, osdMap).length < fence.addresses.length;
+    isLeft ||
+    fence.isInForce === true ||
+    unblocked(fence.addresses, osdMap).length < fence.addresses.length;
   if (isOn && machine === "same" && hasBegun) return { type: "enforce" };
   if (entries.length > 0) return { type: "lift", entries };
   const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
@@ -90,11 +86,9 @@ export function machineOf(
  */
 function entriesOf({ addresses, since }: Fence, osdMap: OsdMap, now: number): Blocked[] {
   const isFenced = inNetworks(addresses);
-  const isOwn = ({ address, until }: Blocked) =>
-    addresses.includes(address) && Math.abs(until - fenceEnd) < dayMs;
   const isOfDriver = ({ address, ip, until }: Blocked) => {
     const added = until - ofDriversMs;
-    const isForOneHost = address === `${ip}/${ip.includes(":") ? 128 : 32}`;
+    const isForOneHost = address === rangeOf(ip);
     return (
       isForOneHost &&
       isFenced(ip) &&
@@ -103,57 +97,20 @@ function entriesOf({ addresses, since }: Fence, osdMap: OsdMap, now: number): Bl
     );
   };
   return blockedIn(osdMap).filter(
-    (each) => each.scope !== "client" && (isOwn(each) || isOfDriver(each)),
-  );
-}
-
-const entryFor = (address: string, osdMap: OsdMap) =>
-  blockedIn(osdMap).find((each) => each.scope !== "client" && each.address === address);
-
-/** The addresses of a fence that Ceph does not refuse for good. */
-export function unblocked({ addresses }: Pick<Fence, "addresses">, osdMap: OsdMap): string[] {
-  return addresses.filter((address) => (entryFor(address, osdMap)?.until ?? 0) < fenceEnd - dayMs);
-}
-
-/**
- * Whether an `older` map had the very entries that the `present` one has for a fence. Their ends
- * tell them from those of an earlier fence.
- */
-export function hadFence({ addresses }: Fence, older: OsdMap, present: OsdMap): boolean {
-  return addresses.every(
-    (address) => entryFor(address, older)?.until === entryFor(address, present)?.until,
+    (each) => each.scope !== "client" && (isOwnEntry(addresses, each) || isOfDriver(each)),
   );
 }
 
 /** The record for a node that is about to be fenced. */
-export function newFence(
-  node: Stored<Node>,
-  addresses: readonly string[],
-  osdMap: OsdMap,
-  now: number,
-): Fence {
+export function newFence(node: Stored<Node>, addresses: readonly string[], now: number): Fence {
   const { bootID = "", systemUUID } = node.status?.nodeInfo ?? {};
-  const fence = {
+  return {
     node: node.metadata.name,
     bootID,
     ...(systemUUID ? { systemUUID } : {}),
     addresses,
     since: new Date(now).toISOString(),
   };
-  return withReplaced(fence, osdMap) ?? fence;
-}
-
-/**
- * The fence with the entries of others that blocking its addresses would replace; undefined if it
- * has them all.
- */
-export function withReplaced(fence: Fence, osdMap: OsdMap): Fence | undefined {
-  const entries = unblocked(fence, osdMap).flatMap((address) => entryFor(address, osdMap) ?? []);
-  const ends = entries.map(
-    ({ address, until }) => [address, new Date(until).toISOString()] as const,
-  );
-  if (ends.every(([address, end]) => fence.replaces?.[address] === end)) return undefined;
-  return { ...fence, replaces: { ...fence.replaces, ...Object.fromEntries(ends) } };
 }
 
 /**

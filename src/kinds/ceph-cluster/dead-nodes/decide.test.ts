@@ -4,7 +4,8 @@ import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { addressesAnnotation, hasAddress } from "../../../csi/observe/client-addresses.ts";
 import { taintFor } from "../../../csi/observe/out-of-service.ts";
 import type { Node, PersistentVolume, Pod, Stored } from "../../../kube/index.ts";
-import { decideFence, type Heard, holdInKubernetes, type Lost } from "./decide.ts";
+import { decideFence } from "./decide.ts";
+import type { CephView, LostNode } from "./lost-node.ts";
 import { usesOf } from "./volumes.ts";
 
 const since = Date.UTC(2026, 0, 2);
@@ -12,16 +13,21 @@ const minute = 60_000;
 
 function node(
   n: number,
-  { isSilent = n === 1, annotations = {}, spec = {}, status = {} } = {},
+  { isSilent = n === 1, annotations = {}, spec = {}, status = {}, readyAt = 0, createdAt = 0 } = {},
 ): Stored<Node> {
   const ready = {
     type: "Ready",
     status: isSilent ? "Unknown" : "True",
-    lastTransitionTime: new Date(since).toISOString(),
+    lastTransitionTime: new Date(isSilent ? since : readyAt).toISOString(),
   };
   const addresses = [{ type: "InternalIP", address: `192.0.2.${n}` }];
   return {
-    metadata: { name: `node${n}`, labels: { host: `node${n}`, zone: `zone${n}` }, annotations },
+    metadata: {
+      name: `node${n}`,
+      labels: { host: `node${n}`, zone: `zone${n}` },
+      annotations,
+      creationTimestamp: new Date(createdAt).toISOString(),
+    },
     spec: { podCIDRs: [`10.244.${n}.0/24`], ...spec },
     status: { conditions: [ready], addresses, nodeInfo: { bootID: "boot" }, ...status },
   } as unknown as Stored<Node>;
@@ -58,11 +64,11 @@ const volume = (name: string, spec: object) =>
     metadata: { name },
     spec: { claimRef: { namespace: "shop", name }, ...spec },
   }) as unknown as Stored<PersistentVolume>;
-const application = (volumes: readonly object[], phase = "Running") =>
+const application = (volumes: readonly object[], phase = "Running", podIP = "10.244.1.20") =>
   ({
     metadata: { namespace: "shop", name: "app" },
     spec: { volumes },
-    status: { phase },
+    status: { phase, podIP },
   }) as unknown as Stored<Pod>;
 const claim = (claimName: string) => ({ name: claimName, persistentVolumeClaim: { claimName } });
 
@@ -72,13 +78,14 @@ const mons = [daemon("mon.b", 2), daemon("mon.c", 3)];
 const others = [node(2), node(3)];
 
 interface Scene
-  extends Partial<Pick<Lost, "pods" | "fenced" | "now">>,
-    Partial<Heard>,
+  extends Partial<Pick<LostNode, "pods" | "fenced" | "now" | "fenceDelayMs">>,
+    Partial<CephView>,
     Partial<ImageClients> {
   readonly nodes?: readonly Stored<Node>[];
   readonly applications?: readonly Stored<Pod>[];
   readonly volumes?: readonly Stored<PersistentVolume>[];
   readonly osdsUp?: readonly number[];
+  readonly blocked?: Pick<OsdMap, "blocklist" | "range_blocklist">;
 }
 
 /** The verdict on node1, which has the volume `db` unless the scene says otherwise. */
@@ -110,11 +117,15 @@ function verdict(scene: Scene) {
     nodes,
     pods,
     now,
+    fenceDelayMs: scene.fenceDelayMs,
     fenced,
     storage,
     uses: usesOf(lostNode, nodes, storage, "rook-ceph"),
   };
-  const osdMap = { osds: osdsUp.map((osd) => ({ osd, up: 1 })) } as unknown as OsdMap;
+  const osdMap = {
+    osds: osdsUp.map((osd) => ({ osd, up: 1 })),
+    ...scene.blocked,
+  } as unknown as OsdMap;
   const images = new Map([["db", { answering, silent, recorded }]]);
   const heard = {
     osdMap,
@@ -126,7 +137,7 @@ function verdict(scene: Scene) {
     isFailingOver: false,
     ...scene,
   };
-  return holdInKubernetes(lost) ?? decideFence(lost, heard);
+  return decideFence(lost, heard);
 }
 
 const fence = (...addresses: string[]) => ({ type: "fence", addresses });
@@ -194,6 +205,32 @@ describe("the other nodes", () => {
       { pods: [daemon("mon.b", 2, { startedAt: since }), daemon("mon.c", 3)] },
       usual,
     ],
+    "another node has just returned from the same outage": [
+      { nodes: [node(1), node(2, { readyAt: since + minute }), node(3)], now: since + 2 * minute },
+      { type: "outageEnded", nodes: ["node2"], until: since + 6 * minute },
+    ],
+    "another node returned just before Kubernetes missed this one": [
+      { nodes: [node(1), node(2, { readyAt: since - 10_000 }), node(3)] },
+      { type: "outageEnded" },
+    ],
+    "the node has not followed the other within five minutes": [
+      { nodes: [node(1), node(2, { readyAt: since + minute }), node(3)], now: since + 6 * minute },
+      usual,
+    ],
+    "another node had returned before this one fell silent": [
+      { nodes: [node(1), node(2, { readyAt: since - minute }), node(3)] },
+      usual,
+    ],
+    "a new node has just joined": [
+      { nodes: [node(1), ...others, node(4, { readyAt: since + 900, createdAt: since + 500 })] },
+      usual,
+    ],
+    "one of ten has just returned": [
+      { nodes: [...ten(1).slice(0, 9), node(10, { readyAt: since })] },
+      usual,
+    ],
+    "the user's delay lasts": [{ fenceDelayMs: minute }, { type: "delay", until: since + minute }],
+    "the user's delay is over": [{ fenceDelayMs: minute, now: since + minute }, usual],
     "the node has no boot id": [
       { nodes: first({ status: { nodeInfo: {} } }) },
       { type: "noBootId" },
@@ -251,6 +288,7 @@ describe("the volumes of its Pods", () => {
       unfenced("shop/more"),
     ],
     "a claim of another CephCluster": [also(claim("more"), ofDriver("rbd", "second")), usual],
+    "read-only NFS without a claim": [also({ name: "films", nfs: { readOnly: true } }), usual],
     "a Secret": [also({ name: "key", secret: {} }), usual],
     "a read-only volume of a CSI driver": [also({ name: "keys", csi: { readOnly: true } }), usual],
     "those of a Pod that has ended": [
@@ -273,6 +311,8 @@ describe("signs of life", () => {
       ["models", "db"].map((name) => [name, { answering: [], silent: [], recorded: [] }]),
     ),
   });
+  const neverStarted = { applications: [application([claim("db")], "Pending")] };
+  const ofPeer = (address: string) => session(address, "client.rbd-mirror-peer");
   const failover = { mounts: [], isFailingOver: true };
   const mount = (state: string, address = "192.0.2.1", hostname = "a") => [
     { address: `${address}:0/1`, hostname, root: "/", state },
@@ -305,6 +345,38 @@ describe("signs of life", () => {
         pods: [...mons, daemon("rbd-mirror.a", 2, { podIP: "10.244.2.7" })],
       },
       usual,
+    ],
+    "the rbd-mirror of another site answers": [
+      { answering: ["198.51.100.7:0/1"], sessions: [ofPeer("198.51.100.7")] },
+      usual,
+    ],
+    "a client answers from an address that a peer shares with a driver": [
+      {
+        answering: ["198.51.100.7:0/1"],
+        sessions: [ofPeer("198.51.100.7"), session("198.51.100.7")],
+      },
+      { type: "alive" },
+    ],
+    "a client answers from an address that a peer shares with the node": [
+      { answering: ["192.0.2.1:0/1"], sessions: [ofPeer("192.0.2.1")] },
+      { type: "alive" },
+    ],
+    "an unknown user answers": [
+      { answering: ["198.51.100.7:0/1"], sessions: [session("198.51.100.7", "client.admin")] },
+      { type: "alive" },
+    ],
+    "its only Pod has never started": [neverStarted, { type: "neverHeard" }],
+    "its only Pod has never started, but has left a silent watcher": [
+      { ...neverStarted, silent: ["192.0.2.1:0/1"] },
+      usual,
+    ],
+    "its only Pod has never started, but its OSD has gone": [
+      { ...neverStarted, pods: [...mons, daemon("osd.0", 1)] },
+      usual,
+    ],
+    "its only Pod has never mounted its file system": [
+      { applications: [application([claim("files")], "Pending")], mounts: [] },
+      { type: "neverHeard" },
     ],
     "its watcher is silent": [{ silent: ["192.0.2.1:0/1"] }, usual],
     "an image was not asked about": [{ images: new Map() }, { type: "noAnswer" }],
@@ -350,8 +422,9 @@ describe("its addresses", () => {
     node(n, { annotations: { "network.rook.io/mon-ip": `198.51.100.${n}` } });
   const ofFlannel = (n: number, ip: string) =>
     node(n, { annotations: { "flannel.alpha.coreos.com/public-ip": ip } });
-  const behindRouter = (n: number) =>
+  const behindRouter = (n: number, annotations = {}) =>
     node(n, {
+      annotations,
       status: {
         addresses: [
           ...(node(n).status?.addresses ?? []),
@@ -359,6 +432,7 @@ describe("its addresses", () => {
         ],
       },
     });
+  const soon = "2026-01-03T00:00:00.000000+0000";
   const unknown = { type: "unknownAddresses" };
   const strange = { type: "strangeClient", address: "203.0.113.9" };
   cases({
@@ -414,6 +488,61 @@ describe("its addresses", () => {
     "nodes have one external address": [
       { nodes: [behindRouter(1), behindRouter(2), node(3)] },
       usual,
+    ],
+    "a user lists the address of a router that another node has, too": [
+      {
+        nodes: [
+          behindRouter(1, { [addressesAnnotation]: "203.0.113.1" }),
+          behindRouter(2),
+          node(3),
+        ],
+      },
+      { type: "sharedAddress", node: "node2" },
+    ],
+    "a driver has a session from that router, although the user lists nothing": [
+      {
+        nodes: [behindRouter(1, { [addressesAnnotation]: "" }), behindRouter(2), node(3)],
+        sessions: [session("203.0.113.1")],
+      },
+      { type: "sharedAddress", node: "node2" },
+    ],
+    "it may reach the mons through its router, and no session is left to tell": [
+      { ...onHosts, nodes: [behindRouter(1), node(2), behindRouter(3)] },
+      unknown,
+    ],
+    "the mons are behind its router, too": [
+      { ...onHosts, nodes: [behindRouter(1), behindRouter(2), node(3)] },
+      fence("192.0.2.1"),
+    ],
+    "its Pod is outside its podCIDRs": [
+      { applications: [application([claim("db")], "Running", "10.244.4.20")] },
+      { type: "strangePod", address: "10.244.4.20" },
+    ],
+    "no Pod confirms its podCIDRs": [
+      { applications: [application([claim("db")], "Running", "")] },
+      unknown,
+    ],
+    "a user's list has a mistake in a plain network": [{ nodes: declared("10.9.0.300") }, unknown],
+    "a user's list has a mistake, and the mons show its clients": [
+      { nodes: declared("10.9.0.300"), hasAllMons: true, sessions: [session("192.0.2.1")] },
+      unknown,
+    ],
+    "a person has blocked its address": [
+      { blocked: { blocklist: { "192.0.2.1:0/0": soon } } },
+      usual,
+    ],
+    "a person has blocked its address, also as a range": [
+      {
+        blocked: {
+          blocklist: { "192.0.2.1:0/0": soon },
+          range_blocklist: { "192.0.2.1:0/32": soon },
+        },
+      },
+      { type: "entryTaken", taken: { address: "192.0.2.1" } },
+    ],
+    "a person has blocked its podCIDRs": [
+      { blocked: { range_blocklist: { "10.244.1.0:0/24": soon } } },
+      { type: "entryTaken", taken: { address: "10.244.1.0/24" } },
     ],
     "another node is in its range": [
       { nodes: declared("192.0.2.0/30") },

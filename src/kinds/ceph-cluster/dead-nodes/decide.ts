@@ -1,49 +1,49 @@
-// Whether a node that Kubernetes has lost may be fenced.
+// Whether the operator may fence a node that Kubernetes has lost.
+//
+// A fence shuts the node out of Ceph until it reboots, and starts its Pods elsewhere. A needless
+// fence costs a reboot, and an incomplete one gives a volume two writers. So the operator fences
+// only if all of these rules hold. The first rule that fails gives the reason in the status.
+//
+// From Kubernetes alone:
+//   1. A fence protects every volume that the node's Pods can write to.
+//   2. No other node is fenced.
+//   3. Only a few nodes are silent.
+//   4. The cluster has not just started after a power cut.
+//   5. No outage of many nodes has just ended.
+//   6. The node has a boot id, by which the operator will see its reboot.
+//   7. The delay that the user has set is over.
+// Ceph misses the node, too:
+//   8. Ceph has answered for each of the node's volumes.
+//   9. Ceph hears no daemon and no RBD client of the node.
+//  10. No MDS has an open session with the node.
+//  11. Ceph had a client or a daemon on the node, which it can miss.
+// The fence would stop all clients of the node, and no others:
+//  12. No other node uses an address that would be blocked.
+//  13. Every client of the CSI drivers belongs to some node.
+//  14. The network, the mons' sessions or the user say that the list of addresses is complete.
+//  15. Every address that was seen for the node is in that list.
+//  16. The blocklist has room for the operator's entries.
 
-import type { FsMount, ImageClients } from "../../../ceph/commands/csi-volumes.ts";
-import type { ClientSession } from "../../../ceph/commands/mon.ts";
-import type { OsdMap } from "../../../ceph/commands/osd.ts";
-import { inNetworks, parseClient } from "../../../csi/observe/client-addresses.ts";
+import { inNetworks } from "../../../csi/observe/client-addresses.ts";
 import { hasOwnTaint, isOutOfService, silentSince } from "../../../csi/observe/out-of-service.ts";
-import { claimPathOf, claimsOf, nameOnNodes, typeOf } from "../../../csi/observe/volumes.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { named } from "../../../daemons/lookups.ts";
-import { hasEnded, runningSince } from "../../../daemons/pod/pods.ts";
+import { hasEnded, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
 import type { Node, PersistentVolume, Pod, Stored } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
-import type { World } from "../pass/world.ts";
-import { addressesIn, isDeclared } from "./addresses.ts";
-import { attachedOf, type Storage, type Uses } from "./volumes.ts";
-
-/** A node whose kubelet has been silent `since` then, among all `nodes` and Ceph's `pods`. */
-export interface Lost extends Pick<World, "nodes" | "pods" | "now"> {
-  readonly node: Stored<Node>;
-  readonly since: number;
-  readonly storage: Storage;
-  readonly uses: Uses;
-  /** The nodes that have a fence in the record of any cluster. */
-  readonly fenced: readonly string[];
-}
-
-/** What Ceph knows of a node. */
-export interface Heard {
-  readonly osdMap: OsdMap;
-  readonly quorum: readonly string[];
-  readonly hasAllMons: boolean;
-  /**
-   * A mon keeps the session of a dead client for 5 minutes, so they show addresses, but no life.
-   */
-  readonly sessions: readonly ClientSession[];
-  /** By the name of the PersistentVolume. */
-  readonly images: ReadonlyMap<string, ImageClients>;
-  /**
-   * Those of the node's file systems, except where an MDS is taking over; undefined if no MDS was
-   * asked.
-   */
-  readonly mounts: readonly FsMount[] | undefined;
-  /** An MDS is taking over one of these file systems, so its sessions say nothing. */
-  readonly isFailingOver: boolean;
-}
+import { isDeclared, listedByUser } from "./addresses.ts";
+import { planEntries, type TakenEntry } from "./entries.ts";
+import {
+  type Evidence,
+  gatherEvidence,
+  hadReadyDaemon,
+  hasMappedImage,
+  ipOf,
+  isImage,
+  isReadOnly,
+  mountedVolumes,
+} from "./evidence.ts";
+import type { CephView, LostNode } from "./lost-node.ts";
 
 /** Why the operator does not fence a node. */
 export type Hold =
@@ -51,7 +51,10 @@ export type Hold =
   | { readonly type: "otherFence"; readonly node: string }
   | { readonly type: "manyLost"; readonly nodes: readonly string[] }
   | { readonly type: "powerCut"; readonly until: number }
+  /** The other `nodes` of an outage have returned. */
+  | { readonly type: "outageEnded"; readonly nodes: readonly string[]; readonly until: number }
   | { readonly type: "noBootId" }
+  | { readonly type: "delay"; readonly until: number }
   | { readonly type: "noAnswer" }
   /** `daemons`, such as `osd.3`, are up, or the clients of `volumes` answer. */
   | {
@@ -59,186 +62,233 @@ export type Hold =
       readonly daemons: readonly string[];
       readonly volumes: readonly Stored<PersistentVolume>[];
     }
-  /** An MDS keeps the session of a silent client open for up to 5 minutes. */
   | { readonly type: "openSession" }
+  | { readonly type: "neverHeard" }
   | { readonly type: "sharedAddress"; readonly node: string }
   | { readonly type: "strangeClient"; readonly address: string }
-  | { readonly type: "unknownAddresses" };
+  | { readonly type: "unknownAddresses" }
+  /** A Pod of the node has an `address` outside its `podCIDRs`. */
+  | { readonly type: "strangePod"; readonly address: string }
+  | { readonly type: "entryTaken"; readonly taken: TakenEntry };
+
+/** The decision to fence a node by blocking these addresses and ranges. */
+interface Go {
+  readonly type: "fence";
+  readonly addresses: readonly string[];
+}
+
+/** Applies rules 1 to 7, which need no answer of Ceph. */
+export function holdInKubernetes(lost: LostNode): Hold | undefined {
+  return (
+    allVolumesAreProtected(lost) ??
+    noOtherNodeIsFenced(lost) ??
+    fewNodesAreSilent(lost) ??
+    noPowerCutHasEnded(lost) ??
+    noOutageHasEnded(lost) ??
+    nodeHasBootId(lost) ??
+    delayIsOver(lost)
+  );
+}
+
+/** Applies all rules. */
+export function decideFence(lost: LostNode, ceph: CephView): Hold | Go {
+  const evidence = gatherEvidence(lost, ceph);
+  const hold =
+    holdInKubernetes(lost) ??
+    cephHasAnswered(evidence) ??
+    cephHearsNothing(evidence) ??
+    noSessionIsOpen(evidence) ??
+    cephCanMissNode(evidence) ??
+    noOtherNodeIsBlocked(evidence) ??
+    everyClientHasNode(evidence) ??
+    addressesAreComplete(evidence) ??
+    everySeenAddressIsBlocked(evidence) ??
+    blocklistHasRoom(evidence);
+  return hold ?? { type: "fence", addresses: evidence.toBlock };
+}
 
 /** Kubernetes needs this long to miss a node after its own start, with time to spare. */
 const missedWithinMs = 120_000;
 /** The time that nodes get to boot after a power cut. */
 const bootMs = 600_000;
+/** The time that the last nodes get to return after an outage of many. */
+const returnMs = 300_000;
+/** Kubernetes misses the nodes of one outage within this time, as their Leases run out. */
+const missedTogetherMs = 20_000;
 
-/** The reasons that need no answer of Ceph. */
-export function holdInKubernetes({
-  node,
-  since,
-  nodes,
-  pods,
-  now,
-  uses,
-  fenced,
-}: Lost): Hold | undefined {
-  if (uses.unfenced.length > 0) return { type: "unfenced", volumes: uses.unfenced };
-  // a fence stops the node's mon and OSDs until it reboots, so a network that fails here and there
-  // must not fence one node after another
-  const other = nodes.find(
-    (each) => each !== node && (hasOwnTaint(each) || fenced.includes(each.metadata.name)),
-  );
-  if (other !== undefined) return { type: "otherFence", node: other.metadata.name };
-  const lost = nodes
-    .filter((each) => silentSince(each) !== undefined && !isOutOfService(each))
-    .map(({ metadata }) => metadata.name);
-  if (lost.length > Math.max(1, nodes.length / 5)) return { type: "manyLost", nodes: lost.sort() };
-  // the Pods of a silent node still show their start before the power cut
+/** Rule 1. The taint starts all Pods elsewhere, although a node that is cut off still runs them. */
+function allVolumesAreProtected({ uses }: LostNode): Hold | undefined {
+  return uses.unfenced.length > 0 ? { type: "unfenced", volumes: uses.unfenced } : undefined;
+}
+
+/**
+ * Rule 2. A fence stops the node's mon and OSDs until it reboots. So a network that fails here and
+ * there must not get one node after another fenced.
+ */
+function noOtherNodeIsFenced({ node, nodes, fenced }: LostNode): Hold | undefined {
+  const isFenced = (each: Stored<Node>) => hasOwnTaint(each) || fenced.includes(each.metadata.name);
+  const other = nodes.find((each) => each !== node && isFenced(each));
+  return other && { type: "otherFence", node: other.metadata.name };
+}
+
+/** The silent nodes that nobody has taken out of service. */
+export const silentNodes = (nodes: readonly Stored<Node>[]): Stored<Node>[] =>
+  nodes.filter((each) => silentSince(each) !== undefined && !isOutOfService(each));
+
+/** How many silent nodes count as a fault of the network: at least two, and more than a fifth. */
+export const manyOf = (nodes: readonly Node[]): number =>
+  Math.max(1, Math.floor(nodes.length / 5)) + 1;
+
+/** Rule 3. */
+function fewNodesAreSilent({ nodes }: LostNode): Hold | undefined {
+  const silent = silentNodes(nodes).map(({ metadata }) => metadata.name);
+  return silent.length >= manyOf(nodes) ? { type: "manyLost", nodes: silent.sort() } : undefined;
+}
+
+/** Rule 4. After a power cut all mons start anew, and some nodes boot more slowly than others. */
+function noPowerCutHasEnded({ since, nodes, pods, now }: LostNode): Hold | undefined {
+  // The Pods of a silent node still show their start before the power cut.
   const isCurrent = (pod: Pod) =>
     named(nodes, pod.spec?.nodeName).some((each) => silentSince(each) === undefined);
-  const monsElsewhere = pods.filter((pod) => appOf(pod) === apps.mon && isCurrent(pod));
-  const firstStart = Math.min(...monsElsewhere.flatMap((pod) => runningSince(pod) ?? []));
-  const isAfterPowerCut = firstStart > since - missedWithinMs && now < firstStart + bootMs;
-  if (isAfterPowerCut)
-    return Number.isFinite(firstStart)
-      ? { type: "powerCut", until: firstStart + bootMs }
-      : { type: "noAnswer" };
+  const mons = pods.filter((pod) => appOf(pod) === apps.mon && isCurrent(pod));
+  const starts = mons.flatMap((pod) => runningSince(pod) ?? []);
+  if (starts.length === 0) return { type: "noAnswer" };
+  const firstStart = Math.min(...starts);
+  const until = firstStart + bootMs;
+  const isAfterPowerCut = firstStart > since - missedWithinMs && now < until;
+  return isAfterPowerCut ? { type: "powerCut", until } : undefined;
+}
+
+/**
+ * Rule 5. After a restart of a switch, nodes return one by one. So for rule 3, a node that has
+ * returned while this one was silent counts as silent for some more minutes.
+ */
+function noOutageHasEnded({ since, nodes, now }: LostNode): Hold | undefined {
+  const returned = nodes.flatMap((each) => {
+    const ready = each.status?.conditions?.find(({ type }) => type === "Ready");
+    const at = timeOf(ready?.lastTransitionTime) ?? 0;
+    const isNew = (timeOf(each.metadata.creationTimestamp) ?? 0) > since;
+    const wasInOutage = at > since - missedTogetherMs && !isNew;
+    const counts = silentSince(each) === undefined && wasInOutage && now < at + returnMs;
+    return counts ? { name: each.metadata.name, at } : [];
+  });
+  const latestFirst = returned.sort((a, b) => b.at - a.at);
+  const lastNeeded = latestFirst[manyOf(nodes) - silentNodes(nodes).length - 1];
+  if (lastNeeded === undefined) return undefined;
+  const names = returned.map(({ name }) => name).sort();
+  return { type: "outageEnded", nodes: names, until: lastNeeded.at + returnMs };
+}
+
+/** Rule 6. */
+function nodeHasBootId({ node }: LostNode): Hold | undefined {
   return node.status?.nodeInfo?.bootID ? undefined : { type: "noBootId" };
 }
 
-/** The node's mons and OSDs, without those that have moved with their claims. */
-function daemonsOn({ node, pods }: Lost): { readonly name: string; readonly pod: Pod }[] {
-  const all = pods.flatMap((pod) => {
-    const { ceph_daemon_type: type, ceph_daemon_id: id } = pod.metadata.labels ?? {};
-    const isPlaced = !hasEnded(pod) && Boolean(pod.spec?.nodeName);
-    return (type === "mon" || type === "osd") && isPlaced ? { name: `${type}.${id}`, pod } : [];
-  });
-  const elsewhere = new Set(
-    all.flatMap(({ name, pod }) => (pod.spec?.nodeName === node.metadata.name ? [] : name)),
+/** Rule 7. */
+function delayIsOver({ since, now, fenceDelayMs = 0 }: LostNode): Hold | undefined {
+  const until = since + fenceDelayMs;
+  return fenceDelayMs > 0 && now < until ? { type: "delay", until } : undefined;
+}
+
+/** Rule 8. */
+function cephHasAnswered({ lost, ceph }: Evidence): Hold | undefined {
+  const { own } = lost.uses;
+  // An OSD may crash beside a living client. So a daemon speaks for the CephFS clients only while
+  // no MDS can.
+  const hasMdsAnswered = ceph.mounts !== undefined && (!ceph.isFailingOver || hadReadyDaemon(lost));
+  const areMountsKnown = hasMappedImage(lost) || hasMdsAnswered;
+  const isUnasked = own.some((volume) =>
+    isImage(volume) ? !ceph.images.has(volume.metadata.name) : !areMountsKnown,
   );
-  return all.filter(({ name }) => !elsewhere.has(name));
+  const hasOnlyUnseenClients = own.every(isImage) && own.some(isReadOnly) && !hasMappedImage(lost);
+  return isUnasked || hasOnlyUnseenClients ? { type: "noAnswer" } : undefined;
+}
+
+/** Rule 9. If Ceph hears the node, only its kubelet has failed, and its applications still work. */
+function cephHearsNothing({ daemonsUp, answering }: Evidence): Hold | undefined {
+  const isAlive = daemonsUp.length + answering.length > 0;
+  return isAlive ? { type: "alive", daemons: daemonsUp, volumes: answering } : undefined;
+}
+
+/** Rule 10. An MDS keeps the session of a silent client open for up to 5 minutes. */
+function noSessionIsOpen({ mounts }: Evidence): Hold | undefined {
+  return mounts.some(({ state }) => state !== "stale") ? { type: "openSession" } : undefined;
 }
 
 /**
- * The driver maps such an image read-only, and then the kernel does not watch it. A kubelet passes
- * only the first mode on.
+ * Rule 11. A node whose kubelet hangs can still get a Pod, and never maps its image. That image has
+ * no watcher, although the node lives.
  */
-const isReadOnly = ({ spec }: PersistentVolume) => spec?.accessModes?.[0] === "ReadOnlyMany";
+function cephCanMissNode({ lost, silentWatchers, mounts }: Evidence): Hold | undefined {
+  const hasLeftTrace = silentWatchers.length + mounts.length > 0;
+  const hadClient = hasMappedImage(lost) || mountedVolumes(lost).some((each) => !isImage(each));
+  return hasLeftTrace || hadClient || hadReadyDaemon(lost) ? undefined : { type: "neverHeard" };
+}
 
-/**
- * Whether a running Pod had a writable RBD volume. Its client answers for the whole kernel, and
- * Ceph misses it much sooner than one of CephFS.
- */
-export function hasMappedImage({ storage, uses }: Lost): boolean {
-  const running = storage.pods.filter(({ status }) => status?.phase === "Running");
-  const mounted = new Set(running.flatMap(claimsOf).map(({ path }) => path));
-  return uses.own.some(
-    (volume) => isImage(volume) && !isReadOnly(volume) && mounted.has(claimPathOf(volume)),
-  );
+/** Rule 12. */
+function noOtherNodeIsBlocked({ lost, addresses, toBlock }: Evidence): Hold | undefined {
+  const other = addresses.otherUser(lost.node.metadata.name, toBlock);
+  return other === undefined ? undefined : { type: "sharedAddress", node: other };
 }
 
 /**
- * Whether Ceph has said enough about the node's CephFS clients. A daemon may crash beside a living
- * one, so it counts only while no MDS can tell.
+ * Rule 13. A CSI client at an unknown address could be this node's. If the user has listed all
+ * addresses of the node, we know that it is not: it may belong to another Kubernetes.
  */
-function areMountsKnown(lost: Lost, { mounts, isFailingOver }: Heard): boolean {
-  const hadDaemon = daemonsOn(lost).some(
-    ({ pod }) => pod.status?.containerStatuses?.every(({ ready }) => ready) === true,
-  );
-  return hasMappedImage(lost) || (mounts !== undefined && (!isFailingOver || hadDaemon));
-}
-
-/** Whether a volume is of the driver for RBD. */
-export const isImage = ({ spec }: PersistentVolume): boolean =>
-  typeOf(spec?.csi?.driver ?? "") === "rbd";
-
-/**
- * The addresses to block, if Kubernetes and Ceph both miss the node, and if none of its clients can
- * have another address.
- */
-export function decideFence(
-  lost: Lost,
-  heard: Heard,
-): Hold | { readonly type: "fence"; readonly addresses: readonly string[] } {
-  const { node, uses } = lost;
-  const addresses = addressesIn(lost);
-  const own = addresses.of(node);
-  const isUnasked = uses.own.some((volume) =>
-    isImage(volume) ? !heard.images.has(volume.metadata.name) : !areMountsKnown(lost, heard),
-  );
-  const hasOnlyUnseenClients =
-    uses.own.every(isImage) && uses.own.some(isReadOnly) && !hasMappedImage(lost);
-  if (isUnasked || hasOnlyUnseenClients) return { type: "noAnswer" };
-  const clients = uses.own
-    .filter(isImage)
-    .map((volume) => ({ volume, ...clientsOnNode(lost, volume, heard, addresses.of) }));
-  const daemons = daemonsUp(lost, heard);
-  const volumes = clients.flatMap(({ volume, answering }) => (answering.length > 0 ? volume : []));
-  if (daemons.length + volumes.length > 0) return { type: "alive", daemons, volumes };
-  const isOwn = inNetworks(own);
-  const hostnames = [node.metadata.name, node.metadata.labels?.["kubernetes.io/hostname"]];
-  const mounts = (heard.mounts ?? []).filter(
-    ({ address, hostname }) => isOwn(ipOf(address)) || hostnames.includes(hostname),
-  );
-  if (mounts.some(({ state }) => state !== "stale")) return { type: "openSession" };
-
-  const sharer = addresses.otherUser(node.metadata.name, own);
-  if (sharer !== undefined) return { type: "sharedAddress", node: sharer };
-  const traces = [
-    ...clients.flatMap((each) => each.traces),
-    ...mounts.map(({ address }) => ipOf(address)),
-  ];
-  const ofDrivers = heard.sessions.flatMap(({ user, address }) =>
-    nodeUser.test(user) ? address.replace(/^\[|\]$/g, "") : [],
-  );
-  // with a user's word on this node, the others may be clients of another Kubernetes
-  const isKnown = isDeclared(node) ? () => true : inNetworks(lost.nodes.flatMap(addresses.of));
-  const strange =
-    traces.find((address) => !isOwn(address)) ?? ofDrivers.find((address) => !isKnown(address));
-  if (strange !== undefined) return { type: "strangeClient", address: strange };
-  // the sessions of the node's clients are all there if one is, unless their mon was lost with them
-  const areAllSeen = heard.hasAllMons && ofDrivers.some(isOwn);
-  if (own.length === 0 || !(areAllSeen || addresses.areComplete(node)))
-    return { type: "unknownAddresses" };
-  return { type: "fence", addresses: own };
-}
-
-/** The users with which the CSI drivers mount volumes; a rotation adds a number. */
-const nodeUser = /^client\.csi-(rbd|cephfs)-node(\.\d+)?$/;
-
-const ipOf = (client: string) => parseClient(client)?.ip ?? client;
-
-function daemonsUp(lost: Lost, { osdMap, quorum }: Heard): string[] {
-  const up = new Set([
-    ...quorum.map((id) => `mon.${id}`),
-    ...osdMap.osds.flatMap(({ osd, up }) => (up === 1 ? `osd.${osd}` : [])),
-  ]);
-  return [...new Set(daemonsOn(lost).map(({ name }) => name))]
-    .filter((name) => up.has(name))
-    .sort();
+function everyClientHasNode({ lost, addresses, driverSessions }: Evidence): Hold | undefined {
+  if (isDeclared(lost.node)) return undefined;
+  const isKnown = inNetworks(lost.nodes.flatMap(addresses.of));
+  const address = driverSessions.find((each) => !isKnown(each));
+  return address === undefined ? undefined : { type: "strangeClient", address };
 }
 
 /**
- * The addresses of an image's clients. Each counts as the node's, unless it is rbd-mirror, or on
- * another node that has the volume, too.
+ * Rule 14. If the mons still have one session of the node, they have all, unless a mon was lost
+ * with its sessions. To have seen no address is no evidence.
  */
-function clientsOnNode(
-  { node, nodes, pods }: Lost,
-  volume: Stored<PersistentVolume>,
-  { images }: Heard,
-  of: (node: Node) => string[],
-) {
-  const { answering = [], silent = [], recorded = [] } = images.get(volume.metadata.name) ?? {};
-  const mirrors = pods.filter(
-    (pod) => appOf(pod) === "rook-ceph-rbd-mirror" && pod.spec?.nodeName !== node.metadata.name,
-  );
-  const isOfOthers = inNetworks([
-    ...nodes
-      .filter((each) => each !== node && attachedOf(each).includes(nameOnNodes(volume)))
-      .flatMap(of),
-    ...mirrors.flatMap(({ status }) => status?.podIP || []),
-  ]);
-  const own = (clients: readonly string[]) =>
-    clients.map(ipOf).filter((address) => !isOfOthers(address));
-  // with enableFencing, the driver blocks the address that it has recorded as soon as it sees the
-  // taint
-  return { answering: own(answering), traces: [...own(silent), ...recorded] };
+function addressesAreComplete(evidence: Evidence): Hold | undefined {
+  const { lost, ceph, addresses, toBlock, driverSessions } = evidence;
+  const areAllSeen = ceph.hasAllMons && driverSessions.some(inNetworks(toBlock));
+  const areComplete = areAllSeen || addresses.areComplete(lost.node);
+  // Only a Pod of this very node shows that the CNI takes its addresses from its `podCIDRs`.
+  const isRangeUnchecked = addresses.usesPodRanges && podAddresses(lost).length === 0;
+  const areKnown = toBlock.length > 0 && areComplete && !isRangeUnchecked;
+  return areKnown ? undefined : { type: "unknownAddresses" };
+}
+
+/** Rule 15. Whatever the list was derived from, an address outside it proves it wrong. */
+function everySeenAddressIsBlocked(evidence: Evidence): Hold | undefined {
+  const { lost, addresses, toBlock, driverSessions, silentWatchers, recorded, mounts } = evidence;
+  const isBlocked = inNetworks(toBlock);
+
+  const listed = listedByUser(lost.node);
+  if (listed === undefined) return { type: "unknownAddresses" };
+
+  // The list leaves out the address of a router that other nodes use, too.
+  const usedRouter = addresses
+    .sharedBy(lost.node)
+    .find((each) => listed.includes(each) || driverSessions.includes(each));
+  if (usedRouter !== undefined)
+    return { type: "sharedAddress", node: addresses.otherBehind(lost.node, usedRouter) };
+
+  const clients = [...silentWatchers, ...recorded, ...mounts.map(({ address }) => ipOf(address))];
+  const client = clients.find((each) => !isBlocked(each));
+  if (client !== undefined) return { type: "strangeClient", address: client };
+
+  const ofPods = addresses.usesPodRanges ? podAddresses(lost) : [];
+  const pod = ofPods.find((each) => !isBlocked(each));
+  return pod === undefined ? undefined : { type: "strangePod", address: pod };
+}
+
+/** Rule 16. Ceph keeps the end of an existing entry, so the operator cannot extend another's. */
+function blocklistHasRoom({ ceph, toBlock }: Evidence): Hold | undefined {
+  const [taken] = planEntries(toBlock, ceph.osdMap).taken;
+  return taken && { type: "entryTaken", taken };
+}
+
+/** The addresses that the CNI has given to the node's Pods. */
+function podAddresses({ storage }: LostNode): string[] {
+  return storage.pods
+    .filter((pod) => !hasEnded(pod) && pod.spec?.hostNetwork !== true)
+    .flatMap(({ status }) => status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP || []));
 }

@@ -3,8 +3,10 @@ import { outOfService } from "../../../csi/observe/out-of-service.ts";
 import { advise, type Command, command, sayHelp } from "../../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../../daemons/diagnosis/trouble.ts";
 import { names } from "../../../daemons/names.ts";
-import { sayObjects } from "../../../text.ts";
+import { plural, sayObjects } from "../../../text.ts";
 import type { Hold } from "./decide.ts";
+import type { TakenEntry } from "./entries.ts";
+import type { Obstacle } from "./in-advance.ts";
 import type { Fence } from "./record.ts";
 import { sayVolume } from "./volumes.ts";
 
@@ -35,6 +37,16 @@ function explainHold(hold: Hold): string {
       return `nodes ${sayObjects(hold.nodes)} are all silent, which may be a fault of the network`;
     case "powerCut":
       return `all mons have just started, as after a power cut, so the node has until ${sayTime(hold.until, Infinity)} to boot`;
+    case "outageEnded":
+      return `${sayNodes(hold.nodes)} returned a moment ago, as after a fault of the network, so this node has until ${sayTime(hold.until, Infinity)} to follow`;
+    case "delay":
+      return `JACKDAW_FENCE_DELAY gives it until ${sayTime(hold.until, Infinity)} to return`;
+    case "neverHeard":
+      return "Ceph had no client and no daemon on it, and so cannot tell whether it is alive";
+    case "strangePod":
+      return `its Pod at ${hold.address} is outside its podCIDRs, so the CNI uses other ranges than the Nodes say`;
+    case "entryTaken":
+      return sayTakenEntry(hold.taken);
     case "noBootId":
       return "it has reported no boot id, so nothing would show its reboot";
     case "noAnswer":
@@ -52,17 +64,46 @@ function explainHold(hold: Hold): string {
   }
 }
 
+const sayNodes = (nodes: readonly string[]) =>
+  `${plural(nodes.length, "node")} ${sayObjects(nodes)}`;
+
+const sayTakenEntry = ({ address, until }: TakenEntry) =>
+  `someone else has blocked ${address} until ${sayTime(until, Infinity)}, and Ceph does not extend an entry (remove that entry from the blocklist, and the operator adds its own)`;
+
+/** A recorded fence that lacks one of the operator's entries. */
+export const explainIncomplete = ({ node }: Fence, taken: TakenEntry): string =>
+  `the fence of node ${node} would end too soon, because ${sayTakenEntry(taken)}`;
+
 /** Before any node is lost. */
-export const explainUnknownAddresses = (nodes: readonly string[]): string =>
-  `if ${sayObjects(nodes)} should die, the operator may not know which addresses to fence; set the annotation ${addressesAnnotation}, as ${page} describes`;
+export function explainObstacle({ type, nodes }: Obstacle): string {
+  const ifDead = `if ${sayObjects(nodes)} should die`;
+  switch (type) {
+    case "unknownAddresses":
+      return `${ifDead}, the operator may not know which addresses to fence; set the annotation ${addressesAnnotation}, as ${page} describes`;
+    case "sharedAddress":
+      return `${ifDead}, the operator will not fence, because the annotation ${addressesAnnotation} has an address that other nodes use, too`;
+    case "otherVolumes":
+      return `${ifDead}, the operator may not fence, because Pods there also have volumes that Ceph's blocklist does not protect`;
+    case "silentNodes":
+      return `while ${sayNodes(nodes)} ${plural(nodes.length, "stays", "stay")} silent, the operator will fence no other node that dies; if a node is off for long, delete its Node or give it the taint ${outOfService}`;
+  }
+}
+
+/** The `drivers` are names of Driver objects. */
+export const explainEvictedPlugins = (drivers: readonly string[]): string =>
+  `spec.nodePlugin.tolerations of Driver ${sayObjects(drivers)} lacks the taint ${outOfService}, so a fenced node that returns would keep its Pods until its reboot; add that toleration, as ${page} describes`;
 
 /** What the taint waits for. */
 export type TaintWait =
   | { readonly type: "osds"; readonly ids: readonly number[] }
   | { readonly type: "clusters"; readonly namespaces: readonly string[] }
-  | { readonly type: "unfenced"; readonly volumes: readonly string[] };
+  | { readonly type: "unfenced"; readonly volumes: readonly string[] }
+  /** The node is back, and the quorum or PGs need its `daemons`. */
+  | { readonly type: "needed"; readonly daemons: readonly string[] };
 
 export function explainWait({ node }: Fence, wait: TaintWait): string {
+  if (wait.type === "needed")
+    return `node ${node} does not get the taint ${outOfService}, because Ceph needs ${sayObjects(wait.daemons)}`;
   const until =
     wait.type === "osds"
       ? `until the fence has reached ${sayObjects(wait.ids.map((id) => `osd.${id}`))}`
@@ -85,7 +126,7 @@ export function explainFenced(
 ): string {
   const refuses = `Ceph refuses ${sayObjects(addresses)}${sayTaken(otherUser)}`;
   return isBack
-    ? `node ${node} is back without a reboot, and stays fenced, because its old mounts would write stale data: ${refuses}; reboot it`
+    ? `node ${node} is back without a reboot, and stays fenced, because its old mounts would write stale data: ${refuses}, so the node can mount nothing; reboot it`
     : `node ${node} is fenced until it has booted anew: ${refuses}`;
 }
 

@@ -18,8 +18,9 @@ import {
 } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
-import { type Heard, hasMappedImage, isImage, type Lost } from "./decide.ts";
-import { hadFence, unblocked } from "./decide-standing.ts";
+import { hadEntries, unblocked } from "./entries.ts";
+import { hasMappedImage, isImage } from "./evidence.ts";
+import type { CephView, LostNode } from "./lost-node.ts";
 import { type Fence, readRecord } from "./record.ts";
 import { attachedOf, type Storage } from "./volumes.ts";
 
@@ -75,11 +76,11 @@ export async function observeStorage(
  * Asks Ceph about a node; it takes 5 s if an image still has a silent watcher. Undefined if one
  * question has no answer.
  */
-export function hear(ceph: Ceph, lost: Lost): Promise<Heard | undefined> {
+export function askCephAboutNode(ceph: Ceph, lost: LostNode): Promise<CephView | undefined> {
   return orUndefined(askCeph(ceph, lost));
 }
 
-async function askCeph(ceph: Ceph, lost: Lost): Promise<Heard> {
+async function askCeph(ceph: Ceph, lost: LostNode): Promise<CephView> {
   const { own } = lost.uses;
   const places = own.flatMap((volume) => {
     const image = imageOf(lost.storage.profiles, volume);
@@ -108,8 +109,8 @@ async function askCeph(ceph: Ceph, lost: Lost): Promise<Heard> {
 
 async function askMdss(
   ceph: Ceph,
-  { uses }: Lost,
-): Promise<Pick<Heard, "mounts" | "isFailingOver">> {
+  { uses }: LostNode,
+): Promise<Pick<CephView, "mounts" | "isFailingOver">> {
   const names = new Set(
     uses.own.flatMap((volume) =>
       isImage(volume) ? [] : (volume.spec?.csi?.volumeAttributes?.["fsName"] ?? ""),
@@ -133,10 +134,11 @@ async function askMdss(
  */
 export async function osdsWithout(ceph: Ceph, fence: Fence, osdMap: OsdMap): Promise<number[]> {
   const up = osdMap.osds.flatMap((each) => (each.up === 1 ? each.osd : []));
-  if (unblocked(fence, osdMap).length > 0) return up;
+  if (unblocked(fence.addresses, osdMap).length > 0) return up;
   const epochs = await Promise.all(up.map((id) => orUndefined(epochOfOsd(ceph, id))));
   const oldest = Math.min(osdMap.epoch, ...epochs.flatMap((epoch) => epoch ?? []));
   const older = oldest === osdMap.epoch ? osdMap : await osdMapAt(ceph, oldest);
-  const needed = older !== undefined && hadFence(fence, older, osdMap) ? oldest : osdMap.epoch;
+  const needed =
+    older !== undefined && hadEntries(fence.addresses, older, osdMap) ? oldest : osdMap.epoch;
   return up.filter((_, index) => (epochs[index] ?? -1) < needed);
 }

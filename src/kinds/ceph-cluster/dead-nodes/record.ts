@@ -20,8 +20,6 @@ export interface Fence {
   /** `10.0.0.1` or `10.244.1.0/24`. */
   readonly addresses: readonly string[];
   readonly since: string;
-  /** By address, the end of an entry that someone else had made, and that the fence replaces. */
-  readonly replaces?: Readonly<Record<string, string>>;
   /**
    * Every OSD has had the fence, so volumes may have moved. Another CephCluster with volumes on the
    * node waits for this.
@@ -55,7 +53,10 @@ export async function readRecord(
 }
 
 function parseFence(node: string, text: string): Fence | undefined {
-  const value: Partial<Record<keyof Fence, unknown>> = Object(parseJson(text));
+  // Earlier releases wrote the field `replaces`, which had no effect in Ceph.
+  const { replaces: _, ...value }: Partial<Record<keyof Fence | "replaces", unknown>> = Object(
+    parseJson(text),
+  );
   const { bootID, addresses, since } = value;
   const hasAddresses =
     Array.isArray(addresses) &&

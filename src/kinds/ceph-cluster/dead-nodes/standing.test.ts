@@ -1,5 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
-import { annotateNode, runApplication } from "../../../../test/support/applications.ts";
+import {
+  annotateNode,
+  runApplication,
+  runNodePlugin,
+  setPower,
+} from "../../../../test/support/applications.ts";
 import {
   deadNodeScene,
   fenced,
@@ -9,10 +14,11 @@ import {
   minute,
   recordKey,
 } from "../../../../test/support/dead-node-scene.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { block, unblock } from "../../../ceph/commands/blocklist.ts";
 import { addressesAnnotation } from "../../../csi/observe/client-addresses.ts";
-import { outOfService } from "../../../csi/observe/out-of-service.ts";
-import { ConfigMap, Node, type StoredKube } from "../../../kube/index.ts";
+import { fenceToleration, outOfService } from "../../../csi/observe/out-of-service.ts";
+import { ConfigMap, Node, Pod, type StoredKube } from "../../../kube/index.ts";
 import { typedStore } from "../../../simkube/index.ts";
 import { leftOverFences } from "./left-over.ts";
 
@@ -28,17 +34,24 @@ describe("a fence", () => {
     expect(state()).toEqual(fenced);
   });
 
-  test("is set again if someone removes or shortens it", async () => {
+  test("is set again if someone removes it", async () => {
+    const { pass, state, admin } = await fencedScene();
+    await unblock(admin, "192.0.2.4");
+
+    await pass();
+
+    expect(state()).toEqual(fenced);
+  });
+
+  test("outlasts a short entry that someone puts in its place", async () => {
     const { world, pass, state, admin } = await fencedScene();
+    await unblock(admin, "192.0.2.4");
     await block(admin, "192.0.2.4", minute);
     await pass();
     await world.clock.advance(hour);
     await admin.command({ prefix: "status" });
-    expect(state()).toEqual(fenced);
 
-    await unblock(admin, "192.0.2.4");
-    await pass();
-    expect(state()).toEqual(fenced);
+    expect(state()).toEqual({ ...fenced, blocked: ["cidr:192.0.2.4:0/32"] });
   });
 
   test("is set again if someone removes its entries and its taint before the reboot", async () => {
@@ -53,15 +66,48 @@ describe("a fence", () => {
     expect(state()).toEqual(fenced);
   });
 
-  test("gives an entry back that a person has added for its address meanwhile", async () => {
-    const { world, pass, power, admin } = await fencedScene();
-    await block(admin, "192.0.2.4", 5 * hour);
-    const ofPerson = world.ceph.state()?.blocklist?.get("192.0.2.4:0/0")?.until ?? 0;
+  test("stands beside the entry of a person, and leaves that entry when it ends", async () => {
+    const { pass, power, state, admin } = await deadNodeScene();
+    await block(admin, "192.0.2.4", 24 * hour);
+    await power("off");
     await pass();
+    expect(state()).toEqual({ ...fenced, blocked: ["192.0.2.4:0/0", "cidr:192.0.2.4:0/32"] });
+
     await power("on");
     await pass();
 
-    expect(world.ceph.state()?.blocklist?.get("192.0.2.4:0/0")?.until).toBeCloseTo(ofPerson, -4);
+    expect(state().blocked).toEqual(["192.0.2.4:0/0"]);
+  });
+
+  test("gets no taint while the entries of others leave no room for it", async () => {
+    const { world, pass, state, admin } = await fencedScene();
+    await world.kube.mergePatch(Node, { name: "node4" }, { spec: { taints: null } });
+    await unblock(admin, "192.0.2.4");
+    for (const entry of ["192.0.2.4", "192.0.2.4/32"]) await block(admin, entry, hour);
+    await world.clock.advance(minute);
+    world.ceph.clearCommands();
+
+    expect(await pass()).toContain(
+      "the fence of node node4 would end too soon, because someone else has blocked 192.0.2.4 until",
+    );
+    expect(state().taints).toEqual([]);
+    expect(world.ceph.commands().map(({ prefix }) => prefix)).not.toContain("osd blocklist");
+  });
+
+  test("of an earlier release, whose record has the field replaces, is lifted", async () => {
+    const { world, store, pass, power, state } = await fencedScene();
+    const recorded: object = JSON.parse(store.get(ConfigMap, recordKey)?.data?.["node4"] ?? "");
+    const replaces = { "192.0.2.4": new Date(world.clock.now() + 5 * hour).toISOString() };
+    const node4 = JSON.stringify({ ...recorded, replaces });
+    await world.kube.mergePatch(ConfigMap, recordKey, { data: { node4 } });
+    expect(await pass()).toContain("node node4 is fenced until it has booted anew");
+
+    await power("on");
+    await pass();
+    await world.clock.advance(minute);
+    await pass();
+
+    expect(state()).toEqual(free);
   });
 
   test("keeps its record for a minute after the boot, in which a driver may still add its range", async () => {
@@ -212,5 +258,100 @@ describe("a fence", () => {
 
     expect(await pass()).toContain(message);
     expect(state().blocked).toEqual(fenced.blocked);
+  });
+});
+
+describe("a node that returns as soon as it has the taint", () => {
+  async function returnWith(tolerations: Parameters<typeof runNodePlugin>[2]) {
+    const { world, store, pass, power, state } = await deadNodeScene();
+    runNodePlugin(store, "node4", tolerations);
+    await power("cut-off");
+    await pass();
+    await power("on");
+    await world.clock.advance(10 * minute);
+    await pass();
+    expect(state()).toEqual(fenced);
+    const left = () => ({
+      hasPod: store.get(Pod, { namespace: "default", name: "db" }) !== undefined,
+      volumes: store.get(Node, { name: "node4" })?.status?.volumesAttached?.length ?? 0,
+    });
+    return { world, pass, power, left };
+  }
+
+  test("gives up its Pods and volumes if its node plugin tolerates the taint", async () => {
+    const { left } = await returnWith([fenceToleration]);
+
+    expect(left()).toEqual({ hasPod: false, volumes: 0 });
+  });
+
+  test("keeps them until its reboot if the taint evicts the node plugin", async () => {
+    const { world, pass, power, left } = await returnWith([]);
+    expect(left()).toEqual({ hasPod: true, volumes: 1 });
+
+    await power("off");
+    await power("on");
+    await pass();
+    await world.clock.advance(minute);
+
+    expect(left().hasPod).toBe(false);
+  });
+});
+
+describe("a missing taint on a fenced node that is back", () => {
+  /** node3 has a mon and an OSD. */
+  async function backScene() {
+    const made = await fencedScene("cut-off", "node3");
+    await made.world.clock.advance(minute);
+    await made.power("on");
+    await made.world.clock.advance(minute);
+    const removeTaint = () =>
+      made.world.kube.mergePatch(Node, { name: "node3" }, { spec: { taints: null } });
+    return { ...made, removeTaint };
+  }
+  const untainted = { blocked: ["192.0.2.3:0/0"], taints: [], recorded: ["node3"] };
+
+  test("is not set while the quorum needs its mon, but afterwards", async () => {
+    const { world, store, pass, state, removeTaint } = await backScene();
+    setPower(store, "node2", "off");
+    await world.clock.advance(2 * minute);
+    await removeTaint();
+    await world.clock.advance(minute);
+
+    expect(await pass()).toMatch(/can mount nothing; reboot it.*because Ceph needs mon\.c/);
+    expect(state()).toEqual(untainted);
+
+    setPower(store, "node2", "on");
+    await world.clock.advance(5 * minute);
+    await pass();
+    expect(state().taints).toHaveLength(1);
+  });
+
+  test.each(["EBUSY", "timedOut"] as const)(
+    "is not set if Ceph answers %s about stopping its OSD",
+    async (code) => {
+      const { world, pass, state, removeTaint } = await backScene();
+      await removeTaint();
+      await world.clock.advance(minute);
+      world.ceph.intercept(({ prefix }) => {
+        if (prefix === "osd ok-to-stop") throw new CephError(code, prefix, "no");
+      });
+
+      expect(await pass()).toMatch(/because Ceph needs osd\.\d/);
+      expect(state()).toEqual(untainted);
+    },
+  );
+
+  test("is not set while PGs are inactive, which its OSD may be about to mend", async () => {
+    const { world, pass, state, removeTaint } = await backScene();
+    await removeTaint();
+    world.ceph.surround(({ prefix }, run) =>
+      prefix === "status"
+        ? JSON.parse(JSON.stringify(run()).replace('"active+', '"peered+'))
+        : run(),
+    );
+
+    await pass();
+
+    expect(state()).toEqual(untainted);
   });
 });

@@ -17,9 +17,11 @@ import type { Act } from "../pass/act.ts";
 import { done, doneFor, type StepResult } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { addressesIn } from "./addresses.ts";
-import { fenceEnd, planFence, unblocked, withReplaced } from "./decide-standing.ts";
+import { planFence } from "./decide-standing.ts";
+import { fenceEnd, planEntries } from "./entries.ts";
 import {
   explainFenced,
+  explainIncomplete,
   explainLeftover,
   explainLifted,
   explainLiftWaits,
@@ -27,6 +29,7 @@ import {
   explainWait,
   type TaintWait,
 } from "./explain.ts";
+import { neededDaemons } from "./needed-daemons.ts";
 import { fencesIn, liveNode, observeStorage, osdsWithout } from "./observe.ts";
 import { type Fence, forgetFence, readRecord, writeFence } from "./record.ts";
 import { usesOf } from "./volumes.ts";
@@ -70,7 +73,7 @@ export async function tendFence(world: World, act: Act, name: string): Promise<T
         ? { outcome: done }
         : enforce(world, act, { fence, node, osdMap });
     case "lift":
-      return lift(world, act, fence, plan.entries);
+      return lift(act, fence, plan.entries);
     case "report": {
       const left = { ...plan, node: name, isTainted: hasOwnTaint(node), otherUser };
       return { outcome: done, found: true, warnings: [explainLeftover(left)] };
@@ -103,25 +106,28 @@ interface Fencing {
 export async function enforce(
   world: World,
   act: Act,
-  { fence: recorded, node, osdMap }: Fencing,
+  { fence, node, osdMap }: Fencing,
 ): Promise<Tended> {
-  const rewrite = async (fence: Fence) =>
-    writeFence(world, act, await readRecord(act.live, world.context.namespace), fence);
-  const fence = withReplaced(recorded, osdMap) ?? recorded;
-  if (fence !== recorded) await rewrite(fence);
-  const open = unblocked(fence, osdMap);
-  await Promise.all(open.map((address) => block(act.ceph, address, fenceEnd - world.now)));
+  const { add, taken } = planEntries(fence.addresses, osdMap);
+  await Promise.all(add.map((entry) => block(act.ceph, entry, fenceEnd - world.now)));
   const otherUser = addressesIn(world).otherUser(fence.node, fence.addresses);
   const isBack = silentSince(node) === undefined;
   const warnings = [explainFenced(fence, { isBack, otherUser })];
   const standing: Tended = { outcome: done, found: true, warnings };
   // what the taint waits for may never come, and then only a reboot ends the fence
   const ifBack = isBack ? warnings : [];
+  const waitFor = (warning: string): Tended => ({
+    outcome: doneFor(recheck.repair),
+    found: true,
+    warnings: [...ifBack, warning],
+  });
+
+  if (taken[0] !== undefined) return waitFor(explainIncomplete(fence, taken[0]));
   if (isOutOfService(node) && fence.isInForce === true) return standing;
   const ids = await osdsWithout(
     act.ceph,
     fence,
-    open.length === 0 ? osdMap : await osdDump(act.ceph),
+    add.length === 0 ? osdMap : await osdDump(act.ceph),
   );
   if (ids.length > 0)
     return {
@@ -130,15 +136,17 @@ export async function enforce(
       warnings: ifBack,
       additions: [explainWait(fence, { type: "osds", ids })],
     };
-  if (fence.isInForce !== true) await rewrite({ ...fence, isInForce: true });
+  if (fence.isInForce !== true) {
+    const record = await readRecord(act.live, world.context.namespace);
+    await writeFence(world, act, record, { ...fence, isInForce: true });
+  }
   if (isOutOfService(node)) return standing;
+
   const wait = await otherVolumesWait(world, act, fence, node);
-  if (wait !== undefined)
-    return {
-      outcome: doneFor(recheck.repair),
-      found: true,
-      warnings: [...ifBack, explainWait(fence, wait)],
-    };
+  if (wait !== undefined) return waitFor(explainWait(fence, wait));
+  // The blocklist alone protects the data, so the taint is not worth an outage of the cluster.
+  const daemons = isBack ? await neededDaemons(world, act.ceph, node) : [];
+  if (daemons.length > 0) return waitFor(explainWait(fence, { type: "needed", daemons }));
   await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)]);
   return {
     ...standing,
@@ -167,16 +175,8 @@ async function otherVolumesWait(
   return namespaces.length === 0 ? undefined : { type: "clusters", namespaces };
 }
 
-async function lift(
-  { now }: World,
-  act: Act,
-  fence: Fence,
-  entries: readonly Blocked[],
-): Promise<Tended> {
-  for (const { address } of entries) {
-    const leftMs = Date.parse(fence.replaces?.[address] ?? "") - now;
-    await (leftMs > 0 ? block(act.ceph, address, leftMs) : unblock(act.ceph, address));
-  }
+async function lift(act: Act, fence: Fence, entries: readonly Blocked[]): Promise<Tended> {
+  for (const { address } of entries) await unblock(act.ceph, address);
   return {
     outcome: doneFor(recheck.change),
     notes: [{ type: "Normal", reason: "NodeUnfenced", message: explainLifted(fence) }],

@@ -10,6 +10,7 @@ import {
   recordKey,
 } from "../../../../test/support/dead-node-scene.ts";
 import { exampleFilesystem } from "../../../../test/support/example-filesystem.ts";
+import { setNodeAddresses } from "../../../../test/support/set-node-addresses.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
@@ -149,6 +150,47 @@ describe("a node is left alone", () => {
       expect(state()).toEqual(free);
     },
   );
+
+  test.each(["node3", "node4"])(
+    "if it is %s, and returns 15 s after the others of an outage",
+    async (last) => {
+      const { world, store, pass, state } = await deadNodeScene(last);
+      const cut = ["node2", "node3", "node4"];
+      for (const name of cut) setPower(store, name, "cut-off");
+      await world.clock.advance(2 * minute);
+      expect(await pass()).toContain("are all silent, which may be a fault of the network");
+
+      for (const name of cut.filter((each) => each !== last)) setPower(store, name, "on");
+      await world.clock.advance(15_000);
+
+      expect(await pass()).toContain("returned a moment ago, as after a fault of the network");
+      expect(state()).toEqual(free);
+    },
+  );
+
+  test("until the user's delay is over", async () => {
+    const { world, passWith, power, state } = await deadNodeScene();
+    await power("cut-off");
+    expect(await passWith({ fenceDelayMs: 2 * minute })).toContain(
+      "JACKDAW_FENCE_DELAY gives it until",
+    );
+    expect(state()).toEqual(free);
+
+    await world.clock.advance(2 * minute);
+    await passWith({ fenceDelayMs: 2 * minute });
+    expect(state()).toEqual(fenced);
+  });
+
+  test("if its kubelet hung before it could map its first volume", async () => {
+    const { world, store, pass, state } = await deadNodeScene("node1");
+    setPower(store, "node4", "no-kubelet");
+    const withoutClient = { ...world.sim, ceph: { ...world.ceph, mount: () => {} } };
+    runApplication(withoutClient, store, { name: "new", node: "node4" });
+    await world.clock.advance(minute);
+
+    expect(await pass()).toContain("Ceph had no client and no daemon on it");
+    expect(state().blocked).toEqual([]);
+  });
 
   test("if only the cache still shows it as lost", async () => {
     const { passWith, power, state, frozenCache } = await deadNodeScene();
@@ -374,4 +416,45 @@ test("the status says in advance for which nodes the addresses are unknown", asy
   expect(await pass()).toContain(
     "if node4 should die, the operator may not know which addresses to fence",
   );
+});
+
+describe("the status says in advance that the operator would not fence", () => {
+  test("while a spare node is off, but not during its reboot", async () => {
+    const { world, store, pass } = await deadNodeScene("node3");
+    setPower(store, "node4", "off");
+    await world.clock.advance(5 * minute);
+    expect(await pass()).not.toContain("fence");
+
+    await world.clock.advance(hour);
+
+    expect(await pass()).toContain(
+      "while node node4 stays silent, the operator will fence no other node",
+    );
+  });
+
+  test("a node whose listed address is that of a router for several nodes", async () => {
+    const { store, pass } = await deadNodeScene();
+    for (const n of [3, 4])
+      setNodeAddresses(store, `node${n}`, `192.0.2.${n}`, {
+        type: "ExternalIP",
+        address: "203.0.113.1",
+      });
+    annotateNode(store, "node4", addressesAnnotation, "203.0.113.1");
+
+    expect(await pass()).toContain("if node4 should die, the operator will not fence");
+  });
+
+  test("a node that also has a volume of another storage system", async () => {
+    const { world, store, pass } = await deadNodeScene();
+    const own = store.get(Node, { name: "node4" })?.status?.volumesAttached ?? [];
+    const volumesAttached = [...own, { name: "kubernetes.io/csi/other^disk", devicePath: "" }];
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { status: { volumesAttached } },
+      { subresource: "status" },
+    );
+
+    expect(await pass()).toContain("also have volumes that Ceph's blocklist does not protect");
+  });
 });

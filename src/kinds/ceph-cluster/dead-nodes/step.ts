@@ -1,11 +1,11 @@
 import { unlessKubeError } from "../../../api/if-installed.ts";
+import { driversIn } from "../../../csi/observe/drivers.ts";
 import {
   hasOwnTaint,
   isOutOfService,
   silentSince,
   taintFor,
 } from "../../../csi/observe/out-of-service.ts";
-import { driverSuffix } from "../../../csi/observe/volumes.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { Node, type Stored } from "../../../kube/index.ts";
 import { whyLeftAlone } from "../../../reconcile/cluster/left-alone.ts";
@@ -13,20 +13,22 @@ import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { done, doneFor, recheckDelay, type StepResult } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
-import { addressesIn } from "./addresses.ts";
-import { decideFence, type Hold, holdInKubernetes, type Lost } from "./decide.ts";
+import { decideFence, type Hold, holdInKubernetes } from "./decide.ts";
 import { machineOf, newFence, withoutOldTaint } from "./decide-standing.ts";
 import {
+  explainEvictedPlugins,
+  explainObstacle,
   explainStrayTaint,
   explainStuck,
-  explainUnknownAddresses,
   explainUnreadable,
 } from "./explain.ts";
-import { hear, knownFences, observeStorage } from "./observe.ts";
+import { evictedPlugins, hasCephVolumes, obstaclesToFences } from "./in-advance.ts";
+import type { LostNode } from "./lost-node.ts";
+import { askCephAboutNode, knownFences, observeStorage } from "./observe.ts";
 import { type Fence, readRecord, writeFence } from "./record.ts";
 import { enforce, setTaints, type Tended, tendFence } from "./standing.ts";
 import { stuckVolumes } from "./stuck-volumes.ts";
-import { attachedOf, type Storage, sayVolume, usesOf } from "./volumes.ts";
+import { type Storage, sayVolume, usesOf } from "./volumes.ts";
 
 /**
  * Puts the nodes that have booted anew back into service. It does not need Ceph, whose quorum may
@@ -100,22 +102,24 @@ export async function fenceDeadNodes(
     .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   if (world.fencesDeadNodes !== true)
     return { outcome: done, warnings: await stuckVolumes(world, act, lost) };
-  const addresses = addressesIn(world);
-  const hasVolumes = (node: Node) =>
-    attachedOf(node).some((name) => name.includes(`${driverSuffix}^`));
-  const unknown = world.nodes
-    .filter((node) => hasVolumes(node) && !addresses.areComplete(node))
-    .map(({ metadata }) => metadata.name);
   // each node costs requests, and most of a zone may be lost
-  const first = [...lost.filter(hasVolumes), ...lost.filter((node) => !hasVolumes(node))].slice(
-    0,
-    3,
-  );
+  const withVolumesFirst = [
+    ...lost.filter(hasCephVolumes),
+    ...lost.filter((node) => !hasCephVolumes(node)),
+  ];
+  const first = withVolumesFirst.slice(0, 3);
   const results = await forEach(first, (node) => fenceIfDead(world, act, node));
-  return {
-    ...together(results),
-    remarks: unknown.length === 0 ? [] : [explainUnknownAddresses(unknown.sort())],
-  };
+  return { ...together(results), remarks: await remarksInAdvance(world, act) };
+}
+
+/** What would keep applications from leaving the next node that dies. Reads only the cache. */
+async function remarksInAdvance(world: World, act: Act): Promise<string[]> {
+  const drivers = (await act.hasCsi()) ? await driversIn(act.kube, world.operatorNamespace) : [];
+  const evicted = evictedPlugins(drivers ?? []);
+  return [
+    ...obstaclesToFences(world).map(explainObstacle),
+    ...(evicted.length === 0 ? [] : [explainEvictedPlugins(evicted)]),
+  ];
 }
 
 async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promise<Tended> {
@@ -130,12 +134,13 @@ async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promis
       since: suspect.since,
       volumes: suspect.uses.own.map(sayVolume).sort(),
     };
-    const againMs = Math.max(recheck.settling, recheckDelay(suspect.since, world.now));
+    const usualMs = Math.max(recheck.settling, recheckDelay(suspect.since, world.now));
+    const againMs = "until" in why ? Math.min(usualMs, why.until - world.now) : usualMs;
     return { outcome: doneFor(againMs), warnings: [explainStuck(stuck, why)] };
   };
   const early = holdInKubernetes(suspect);
   if (early !== undefined) return hold(early);
-  const heard = world.ceph && (await hear(act.ceph, suspect));
+  const heard = world.ceph && (await askCephAboutNode(act.ceph, suspect));
   if (heard === undefined) return hold({ type: "noAnswer" });
   const byCache = decideFence(suspect, heard);
   if (byCache.type !== "fence") return hold(byCache);
@@ -149,14 +154,14 @@ async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promis
     ...record.fences,
   ]);
   if (lost === undefined) return { outcome: done };
-  const verdict = holdInKubernetes(lost) ?? decideFence(lost, heard);
+  const verdict = decideFence(lost, heard);
   if (verdict.type !== "fence") return hold(verdict);
   const { node } = lost;
   const former = record.fences.find((each) => each.node === name);
   // its entries may still be in the blocklist, and only the record names them
   if (former !== undefined && !isSameFence(former, node, verdict.addresses))
     return { outcome: doneFor(recheck.settling) };
-  const fence = former ?? newFence(node, verdict.addresses, heard.osdMap, world.now);
+  const fence = former ?? newFence(node, verdict.addresses, world.now);
   // without the right to the taint, a fence would only do harm
   await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)], {
     dryRun: true,
@@ -170,11 +175,11 @@ const isSameFence = (fence: Fence, node: Node, addresses: readonly string[]) =>
 
 /** Undefined unless the node is silent, in service, and has a volume of this cluster. */
 function lostAmong(
-  { nodes, pods, now, context }: World,
+  { nodes, pods, now, fenceDelayMs, context }: World,
   name: string,
   storage: Storage,
   fences: readonly Fence[],
-): Lost | undefined {
+): LostNode | undefined {
   const [node] = named(nodes, name);
   const since = node && silentSince(node);
   if (node === undefined || since === undefined || isOutOfService(node)) return undefined;
@@ -184,7 +189,7 @@ function lostAmong(
   );
   return uses.own.length === 0
     ? undefined
-    : { node, since, nodes, pods, now, storage, uses, fenced };
+    : { node, since, nodes, pods, now, fenceDelayMs, storage, uses, fenced };
 }
 
 /**

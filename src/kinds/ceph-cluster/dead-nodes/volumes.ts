@@ -135,8 +135,8 @@ function staysOn(node: Stored<Node>, { spec }: PersistentVolume, others: readonl
 function networkVolumesOf({ metadata, spec }: Stored<Pod>): string[] {
   return (spec?.volumes ?? []).flatMap((volume) => {
     const isClaim = (volume.persistentVolumeClaim ?? volume.ephemeral) !== undefined;
-    const isHarmless =
-      harmless.some((type) => volume[type] !== undefined) || volume.csi?.readOnly === true;
+    const isReadOnly = Object.values(volume).some((source) => Object(source).readOnly === true);
+    const isHarmless = harmless.some((type) => volume[type] !== undefined) || isReadOnly;
     return isClaim || isHarmless ? [] : `${metadata.namespace}/${metadata.name}/${volume.name}`;
   });
 }

@@ -29,6 +29,8 @@ export interface World extends CommonWorld<CephCluster> {
   readonly deviceIntervalMs: number;
   /** A setting of the operator: whether it fences dead nodes; not if absent. */
   readonly fencesDeadNodes?: boolean | undefined;
+  /** A setting of the operator: milliseconds for which a silent node is not fenced; 0 if absent. */
+  readonly fenceDelayMs?: number | undefined;
   /** Those of all kinds. */
   readonly daemonTypes: readonly DaemonType[];
 }

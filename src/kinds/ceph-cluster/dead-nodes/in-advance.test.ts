@@ -1,0 +1,22 @@
+import { expect, test } from "@jest/globals";
+import type { Driver } from "../../../csi/observe/drivers.ts";
+import { fenceToleration } from "../../../csi/observe/out-of-service.ts";
+import type { Stored } from "../../../kube/index.ts";
+import { evictedPlugins } from "./in-advance.ts";
+
+const driver = (name: string, ...tolerations: object[]) =>
+  ({
+    metadata: { name: `${name}.csi.ceph.com` },
+    spec: { nodePlugin: { tolerations } },
+  }) as unknown as Stored<Driver>;
+
+test("the taint evicts the plugins for RBD and CephFS that do not tolerate it", () => {
+  const drivers = [
+    driver("a.rbd", fenceToleration),
+    driver("b.rbd", { operator: "Exists" }),
+    driver("c.cephfs", { key: "storage", operator: "Exists" }),
+    driver("d.nfs"),
+  ];
+
+  expect(evictedPlugins(drivers)).toEqual(["c.cephfs.csi.ceph.com"]);
+});

@@ -1,0 +1,40 @@
+// The facts from which the operator decides about a node that Kubernetes has lost.
+
+import type { FsMount, ImageClients } from "../../../ceph/commands/csi-volumes.ts";
+import type { ClientSession } from "../../../ceph/commands/mon.ts";
+import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import type { Node, Stored } from "../../../kube/index.ts";
+import type { World } from "../pass/world.ts";
+import type { Storage, Uses } from "./volumes.ts";
+
+/** What Kubernetes knows of a silent node, with all `nodes` and Ceph's `pods`. */
+export interface LostNode extends Pick<World, "nodes" | "pods" | "now" | "fenceDelayMs"> {
+  readonly node: Stored<Node>;
+  /** When Kubernetes marked the node `Unknown`. */
+  readonly since: number;
+  readonly storage: Storage;
+  readonly uses: Uses;
+  /** The nodes that have a fence in the record of any cluster. */
+  readonly fenced: readonly string[];
+}
+
+/** What Ceph knows of that node. */
+export interface CephView {
+  readonly osdMap: OsdMap;
+  readonly quorum: readonly string[];
+  readonly hasAllMons: boolean;
+  /**
+   * A mon keeps the session of a dead client for 5 minutes. So sessions show addresses, but no
+   * life.
+   */
+  readonly sessions: readonly ClientSession[];
+  /** By the name of the PersistentVolume. */
+  readonly images: ReadonlyMap<string, ImageClients>;
+  /**
+   * The mounts of the node's file systems, except where an MDS is taking over; undefined if no MDS
+   * was asked.
+   */
+  readonly mounts: readonly FsMount[] | undefined;
+  /** An MDS is taking over one of these file systems, so its sessions say nothing. */
+  readonly isFailingOver: boolean;
+}

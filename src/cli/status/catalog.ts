@@ -437,7 +437,7 @@ export const catalog = {
     },
     NodeFenced: {
       meaning: "Ceph's blocklist has the node's address.",
-      remedy: "Reboot the node, and then lift the fence.",
+      remedy: "Reboot the node. The operator then lifts its own fence; lift any other yourself.",
     },
     NodeLacksDevices: {
       meaning: "The node is a container without the host's `/dev`.",

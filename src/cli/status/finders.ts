@@ -24,6 +24,7 @@ import {
 import { deletionProblems } from "./problems/deletions.ts";
 import { drainProblems } from "./problems/drains.ts";
 import { driverProblems } from "./problems/drivers.ts";
+import { fenceProblems, needsReboot } from "./problems/fences.ts";
 import { cephCauses } from "./problems/missed-daemons.ts";
 import { missingOsdProblems } from "./problems/missing-osds.ts";
 import {
@@ -102,6 +103,11 @@ export const finders: readonly Finder[] = [
     name: "shutdown",
     find: ({ seen }) => shutdownProblems(seen),
     explains: ["shutdown", "recovery", "operator", "operatorNode", "flags", ...anyDaemon],
+  },
+  {
+    name: "fenced nodes",
+    find: ({ seen, away }) => fenceProblems(seen, away),
+    explains: ["node", ...anyDaemon],
   },
   {
     name: "lost nodes",
@@ -278,7 +284,8 @@ export function factsOf(seen: Observed): Facts {
   const states = objectStates(seen);
   const away = daemonsAway(seen);
   const isCephInTheWay = obstaclesOf(seen).length > 0;
-  const { failing = [], hindered = [] } = Object.groupBy(away, ({ needsCeph }) =>
+  const unfenced = away.filter(({ node }) => !needsReboot(seen, node));
+  const { failing = [], hindered = [] } = Object.groupBy(unfenced, ({ needsCeph }) =>
     needsCeph && isCephInTheWay ? "hindered" : "failing",
   );
   const ofObjects = objectProblems(seen, states, isOperatorDown);

@@ -3,6 +3,7 @@ import { unlessKubeError } from "../../api/if-installed.ts";
 import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { apps, names } from "../../daemons/names.ts";
+import { type Fence, readFences } from "../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes, operatorKinds } from "../../kinds/index.ts";
 import {
   ConfigMap,
@@ -51,6 +52,8 @@ export interface Observed extends Seen {
   readonly recovery: Stored<ConfigMap> | undefined;
   /** The ConfigMap of `jackdaw shutdown`. */
   readonly shutdown: Stored<ConfigMap> | undefined;
+  /** The operator's record of the nodes that it has fenced. */
+  readonly fences: readonly Fence[];
   /** Under Rook: the ConfigMap with the mons' endpoints is missing, or lists none. */
   readonly lacksEndpoints: boolean;
   /** Under Rook: that ConfigMap is being deleted, and only its finalizer keeps it. */
@@ -148,7 +151,7 @@ export async function observe(sources: Sources): Promise<Observed> {
       : undefined,
   ]);
   const checks = ceph.type === "answered" ? ceph.checks : undefined;
-  const [restarting, complaints, drains, update, network] = await Promise.all([
+  const [restarting, complaints, drains, update, network, record] = await Promise.all([
     observeRestarts(look, workloads.pods),
     observeComplaints(
       look,
@@ -160,6 +163,7 @@ export async function observe(sources: Sources): Promise<Observed> {
       ? observeUpdate(look, { cluster, version, ...daemons, ...ofRook })
       : undefined,
     observeNetwork(look, { ceph, cluster, pods: workloads.pods }),
+    read(look, readFences(kube, namespace)),
   ]);
   const pods = once([...daemons.pods, ...causes.jobPods, ...workloads.pods, ...restarting]);
   const warnings = await warningsAbout(
@@ -178,6 +182,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     operator,
     recovery,
     shutdown,
+    fences: record?.fences ?? [],
     csi,
     applications,
     lacksEndpoints: endpoints !== undefined && !endpoints[0]?.data?.["data"],

@@ -15,6 +15,7 @@ import type { Node, Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
 import { workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
+import { helpToReboot, needsReboot } from "../problems/fences.ts";
 import {
   type Cause,
   describe,
@@ -51,6 +52,7 @@ export function nodeCause(seen: Observed, wait: Wait): Cause | undefined {
       follows: [`node ${name}`],
     };
   }
+  if (needsReboot(seen, node)) return rebootCause(name);
   if (wait.stage === "unmount")
     return hasRegistered(node, wait.driver)
       ? fenceCause(seen, node)
@@ -62,6 +64,15 @@ export function nodeCause(seen: Observed, wait: Wait): Cause | undefined {
     fenceCause(seen, node)
   );
 }
+
+/** The operator's fence refuses the node's clients, and its taint may have evicted the plugin. */
+const rebootCause = (name: string): Cause => ({
+  code: "NodeFenced",
+  link: "Client",
+  because: `node ${name} is fenced until its reboot`,
+  help: [helpToReboot(name)],
+  follows: [`node ${name}`],
+});
 
 function pluginCause(seen: Observed, wait: Wait, node: Stored<Node>): Cause {
   const { driver } = wait;
@@ -179,6 +190,7 @@ function holderCause(seen: Observed, wait: Wait): Cause | undefined {
   const [holder] = attached;
   if (holder === undefined || named(attached, nodeNameOf(wait)).length > 0) return undefined;
   const { name } = holder.metadata;
+  if (needsReboot(seen, holder)) return { ...rebootCause(name), link: "Attach" };
   if (hasOwnTaint(holder)) {
     const because = `the operator has fenced node ${name}, and Kubernetes has not detached the volume yet`;
     const help = [
@@ -237,8 +249,10 @@ function holderCause(seen: Observed, wait: Wait): Cause | undefined {
 }
 
 /** Ceph refuses every client of a node that is in service. */
-export function fenceCause({ applications }: Observed, node: Stored<Node>): Cause | undefined {
-  const fences = fencesOf(applications.osdMap, node);
+export function fenceCause(seen: Observed, node: Stored<Node>): Cause | undefined {
+  // the operator lifts its own fence, and `fenceProblems` reports it
+  if (needsReboot(seen, node)) return undefined;
+  const fences = fencesOf(seen.applications.osdMap, node);
   const isInService = nodeTrouble(node) === undefined && !isOutOfService(node);
   if (fences.length === 0 || !isInService) return undefined;
   const { name } = node.metadata;

@@ -13,6 +13,7 @@ import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
 import { allClaims } from "./claims.ts";
 import { unscaledProblems } from "./crush-misfits.ts";
+import { isMonFenced } from "./fences.ts";
 import { lostInCeph, unlistedProblems } from "./missed-daemons.ts";
 import { helpFirstMons, helpRunningMons } from "./mons.ts";
 import {
@@ -133,14 +134,16 @@ function noQuorum(seen: Observed): Problem {
     lastResort: helpUnderRook(seen),
   };
   if (!hasRun(seen)) return { ...common, ...first, severity: isNew(seen) ? "progress" : "fault" };
+  const recover = advise(
+    "if most mons are lost for good, see how to restore the quorum",
+    command`jackdaw recover --dry-run`,
+  );
   return {
     ...common,
     severity: "outage",
     summary: `The mons have no quorum (${ready}), so clients cannot connect, and connected ones stop`,
-    lastResort: advise(
-      "if most mons are lost for good, see how to restore the quorum",
-      command`jackdaw recover --dry-run`,
-    ),
+    // a fenced mon returns with the reboot of its node
+    lastResort: isMonFenced(seen) ? undefined : recover,
     claims: allClaims(seen),
   };
 }

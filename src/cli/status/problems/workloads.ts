@@ -28,6 +28,7 @@ import { isWellUnderRook } from "../rook/status.ts";
 import { shorten } from "../shorten.ts";
 import { type Topic, topicOfObject } from "../topics.ts";
 import { obstaclesOf } from "./ceph-faults.ts";
+import { isOfFencedNode } from "./fences.ts";
 import { groupTroubles } from "./troubles.ts";
 
 /** Milliseconds for which a start may go wrong, and for which one may last without an error. */
@@ -123,7 +124,7 @@ export function workloadProblems(seen: Observed, earlier: readonly Problem[]): P
   const isOnLostNode = (pod: Pod) =>
     named(seen.nodes, pod.spec?.nodeName).some((node) => nodeTrouble(node) !== undefined);
   const pods = workloads.pods.filter(
-    (pod) => !topics.has(topicOfObject(pod)) && !isOnLostNode(pod),
+    (pod) => !topics.has(topicOfObject(pod)) && !isOnLostNode(pod) && !isOfFencedNode(seen, pod),
   );
   const jobs = new Set(workloads.jobs.map(({ metadata }) => metadata.uid));
   const isOfJob = ({ metadata }: Pod) =>

@@ -7,7 +7,7 @@ import { budgetsOf } from "../../../src/simkube/api/evict.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
 import { hasPower, isOutOfService } from "../../../src/simkube/controllers/nodes.ts";
 import { dangerousBudgets } from "../budget-invariants.ts";
-import { watchFences } from "../fence-invariants.ts";
+import { secondWriters, watchFences } from "../fence-invariants.ts";
 import { isReady, liveDaemons } from "../live-daemons.ts";
 import { hour, type Life, minute, type Watcher } from "./months-life.ts";
 import { namespace } from "./months-site.ts";
@@ -64,6 +64,7 @@ export function watchNeeds(life: Life): Watcher {
       broken.push(
         ...purged.map(({ id }) => `osd.${id} was purged, but its disk works`),
         ...openDomains(life),
+        ...secondWriters(life.world.sim),
       );
       const all = [
         ...unsafeBudgets(life),

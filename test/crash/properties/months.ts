@@ -12,15 +12,11 @@ import {
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
-import {
-  disksAnnotation,
-  hasPower,
-  isOutOfService,
-  powerAnnotation,
-} from "../../../src/simkube/controllers/nodes.ts";
-import { declareAddresses, runApplication } from "../../support/applications.ts";
+import { disksAnnotation, isOutOfService } from "../../../src/simkube/controllers/nodes.ts";
 import { cordon, drainNode } from "../../support/drain-node.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
+import { annotate, awaited, type Choice, isFree, loseNode, nodeOf, power } from "./months-deeds.ts";
+import { fenceErrands } from "./months-fences.ts";
 import {
   day,
   diskError,
@@ -34,41 +30,20 @@ import {
 import { watchNeeds } from "./months-needs.ts";
 import { namespace, type Site, setsOf, sites } from "./months-site.ts";
 
-/**
- * Something that happens to a cluster; `which` chooses a node or an OSD, and `forMs` says how long
- * the node is off, or the fault lasts.
- */
-interface Deed {
+/** Something that happens to a cluster. */
+interface Deed extends Choice {
   readonly type: keyof typeof errands;
-  readonly which: number;
-  readonly forMs: number;
   /** The time until the next deed. */
   readonly thenMs: number;
 }
 
-const nodeOf = ({ site }: Life, which: number) => `node${(which % site.nodes) + 1}`;
 const isComplete = ({ ceph }: Life) =>
   pgStates(ceph).every(({ state_name }) => !/undersized|degraded|unknown/.test(state_name));
-
-function annotate(life: Life, name: string, key: string, value: string): void {
-  life.user.change(Node, life.node(name), (it) => ({
-    ...it,
-    metadata: { ...it.metadata, annotations: { ...it.metadata.annotations, [key]: value } },
-  }));
-}
-
-function power(life: Life, name: string, to: "on" | "off" | "cut-off"): void {
-  life.note(`${name} goes ${to}`);
-  annotate(life, name, powerAnnotation, to);
-}
 
 function edit(life: Life, spec: CephClusterSpec): void {
   life.note(`the spec gets ${JSON.stringify(spec).slice(0, 100)}`);
   life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
 }
-
-const isFree = (life: Life, name: string) =>
-  hasPower(life.node(name)) && life.node(name).spec?.unschedulable !== true;
 
 /**
  * A drain, a repair, and an uncordon. The user gives up a drain that has not ended after an hour.
@@ -100,19 +75,6 @@ function* maintain(life: Life, { which, forMs }: Deed): Errand {
   cordon(life.user, name, false);
 }
 
-function* loseNode(
-  life: Life,
-  name: string,
-  forMs: number,
-  how: "off" | "cut-off" = "off",
-): Errand {
-  if (!hasPower(life.node(name))) return;
-  life.failedAt = life.now;
-  power(life, name, how);
-  yield forMs;
-  power(life, name, "on");
-}
-
 function* addDisk(life: Life, which: number): Errand {
   if (life.site.on === "claims") {
     const sets = life.cluster.spec.storage?.storageClassDeviceSets ?? [];
@@ -130,16 +92,6 @@ function* addDisk(life: Life, which: number): Errand {
     [...disks, `sd${String.fromCodePoint(98 + disks.length)}`].join(" "),
   );
   yield 0;
-}
-
-/** Waits for a command; gives its exit code. */
-function* awaited(command: Promise<number>): Generator<() => boolean, number> {
-  const end: { result?: PromiseSettledResult<number> } = {};
-  void Promise.allSettled([command]).then(([result]) => Object.assign(end, { result }));
-  yield () => end.result !== undefined;
-  if (end.result?.status !== "fulfilled")
-    throw new Error("a command has failed", { cause: end.result?.reason });
-  return end.result.value;
 }
 
 /**
@@ -177,22 +129,7 @@ const errands = {
       });
   },
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
-  /**
-   * A node with an application loses its power or its network. If it comes back fenced, the user
-   * reboots it, as the status asks.
-   */
-  *applicationsNodeFails(life: Life, { which, forMs }: Deed): Errand {
-    const name = nodeOf(life, which);
-    if (!isFree(life, name) || isOutOfService(life.node(name))) return;
-    declareAddresses(life.user);
-    runApplication(life.world.sim, life.user, {
-      name: `application-${life.ceph.clients?.length ?? 0}`,
-      node: name,
-    });
-    yield* loseNode(life, name, forMs, which % 4 < 2 ? "off" : "cut-off");
-    yield 5 * minute;
-    if (isOutOfService(life.node(name))) yield* loseNode(life, name, 2 * minute);
-  },
+  ...fenceErrands,
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
     for (let n = 0; n < life.site.nodes; n += 1)

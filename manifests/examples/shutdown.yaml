@@ -66,7 +66,7 @@ rules:
     verbs: [get, patch, delete]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-mon-endpoints]
+    resourceNames: [rook-ceph-mon-endpoints, rook-config-override]
     verbs: [get]
   - apiGroups: [""]
     resources: [secrets]

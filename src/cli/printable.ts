@@ -9,6 +9,10 @@ const escaped = (text: string) =>
     .map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`)
     .join("");
 
+/** GitHub Actions takes this for the start of a command, anywhere in a line of a log. */
+const actionsCommand = "##[";
+const escapedBracket = "##\\u005b";
+
 /**
  * A file of the repository for a message: in a release, its link. `withLinks` cannot do that for
  * manifests, because users name theirs alike.
@@ -37,7 +41,7 @@ export function printable<T>(data: T): T {
       stripVTControlCharacters(data).replaceAll(unprintable, (each) =>
         /\s/.test(each) ? " " : escaped(each),
       ),
-    ) as T;
+    ).replaceAll(actionsCommand, escapedBracket) as T;
   if (Array.isArray(data)) return data.map(printable) as T;
   if (typeof data !== "object" || data === null) return data;
   return Object.fromEntries(Object.entries(data).map(printable)) as T;
@@ -48,5 +52,8 @@ export function printable<T>(data: T): T {
  * escapes only some unprintable characters.
  */
 export function formatJson(data: unknown, indent = 2): string {
-  return `${JSON.stringify(data, undefined, indent).replaceAll(unprintable, (each) => (each === "\n" ? each : escaped(each)))}\n`;
+  const json = JSON.stringify(data, undefined, indent)
+    .replaceAll(unprintable, (each) => (each === "\n" ? each : escaped(each)))
+    .replaceAll(actionsCommand, escapedBracket);
+  return `${json}\n`;
 }

@@ -9,7 +9,7 @@ import {
 import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
-import { type CrushRule, crushDump } from "../ceph/commands/crush.ts";
+import { type CrushMap, type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { noOsd, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
@@ -53,6 +53,8 @@ export interface PoolFindings {
   readonly failureDomain: string | undefined;
   /** Accepted differences from the spec. */
   readonly remarks: readonly string[];
+  /** The CRUSH map in which the pool exists. */
+  readonly crush?: CrushMap;
 }
 
 const absent = { pool: undefined, serves: false, failureDomain: undefined, remarks: [] } as const;
@@ -122,6 +124,7 @@ export async function ensurePool(
       (lacking?.type !== "tooFewDomains" || lacking.canWrite),
     failureDomain: rule && failureDomainOf(rule),
     remarks,
+    crush: view.crush,
   };
 }
 

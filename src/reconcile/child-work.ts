@@ -4,6 +4,8 @@ import { isCephError } from "../ceph/ceph-error.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
+import { findHazards } from "../hazards/find-hazards.ts";
+import { type HazardFacts } from "../hazards/hazard.ts";
 import {
   Deployment,
   isKubeError,
@@ -22,6 +24,7 @@ import { checkPoolsHealth } from "./health/step.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
 import { guarded } from "./pass/guarded.ts";
+import { hazardResult } from "./pass/hazard-result.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
 import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
@@ -204,6 +207,7 @@ async function runSteps<T extends ManagedObject>(
   const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
   const reconcile = async (): Promise<PassResult> => {
     const status = await kind.reconcile(world, act, { ...steps, hold: holding.hold });
+    steps.report(hazardResult(findHazards(object, hazardFactsOf(world, steps.results()))));
     if (kind.pools !== undefined) {
       const poolsOf = (all: readonly PoolDetail[]) => kind.pools?.(world, act, all) ?? [];
       await steps.run("health", (seen) =>
@@ -249,6 +253,17 @@ async function runSteps<T extends ManagedObject>(
     const outcome = failed("observation", world, act, error);
     return { outcomes: [unanswered(error) ?? outcome], deletion };
   }
+}
+
+/** The facts that the steps have seen, so that hazards cost no request. */
+function hazardFactsOf(
+  { cluster }: ChildWorld,
+  results: readonly StepResult<unknown>[],
+): HazardFacts {
+  return results.reduce<HazardFacts>((facts, { hazardFacts }) => ({ ...facts, ...hazardFacts }), {
+    operator: "jackdaw",
+    cluster,
+  });
 }
 
 /** Finds the dependents if there are any. */

@@ -100,6 +100,7 @@ export async function ensureZonePools(
     outcome: parts.find(({ state }) => state !== "done") ?? done,
     parts,
     remarks: found.flatMap(({ remarks }) => remarks),
+    hazardFacts: { crush: maps.crush },
     found: (lack === undefined && found.every(({ serves }) => serves)) || undefined,
   };
 }

@@ -55,7 +55,9 @@ test.each([
   };
   // no value changes the subvolume group
   const rendered = Object.values(await renderValues("rook-ceph-cluster", values)).filter(
-    ({ kind }) => /^(Ceph|StorageClass)/.test(kind) && kind !== "CephFilesystemSubVolumeGroup",
+    ({ kind, metadata }) =>
+      metadata.name === "rook-config-override" ||
+      (/^(Ceph|StorageClass)/.test(kind) && kind !== "CephFilesystemSubVolumeGroup"),
   );
 
   expect(

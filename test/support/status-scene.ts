@@ -2,6 +2,7 @@
 // store, both drivers, and two claims.
 
 import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
@@ -9,6 +10,7 @@ import type { Status } from "../../src/cli/status/decide.ts";
 import { observe } from "../../src/cli/status/observe.ts";
 import { renderStatus } from "../../src/cli/status/screen.ts";
 import { plainScreen } from "../../src/cli/terminal.ts";
+import { acceptAnnotation } from "../../src/hazards/find-hazards.ts";
 import {
   Deployment,
   Event,
@@ -70,10 +72,21 @@ export function operatorDeployment(name: "Jackdaw" | "Rook"): Deployment {
   };
 }
 
+/** The parameters with which a StorageClass names the Secrets of its driver. */
+export const secretsOf = (driver: "rbd" | "cephfs") => ({
+  "csi.storage.k8s.io/provisioner-secret-name": `rook-csi-${driver}-provisioner`,
+  "csi.storage.k8s.io/provisioner-secret-namespace": namespace,
+  "csi.storage.k8s.io/node-stage-secret-name": `rook-csi-${driver}-node`,
+  "csi.storage.k8s.io/node-stage-secret-namespace": namespace,
+});
+
 async function prepare(): Promise<TestWorldState> {
   const world = await createTestWorld(options);
   const { kube } = world;
   makeNamespace(typedStore(world.sim.store), "shop");
+  // no driver runs here, so the classes name no Secrets
+  const annotations = { [acceptAnnotation]: "ClassLacksParameter" };
+  await kube.mergePatch(CephCluster, keyOf(namespace), { metadata: { annotations } });
   await kube.create(Deployment, operatorDeployment("Jackdaw"));
   await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", { replicated: { size: 3 } }));
   await kube.create(CephFilesystem, exampleFilesystem);

@@ -5,9 +5,10 @@
 {{- $read := fromYaml (print "data:\n  config: " $block) }}
 apiVersion: v1
 kind: ConfigMap
+data:
+  config: {{ if or $read.Error (regexMatch "\r[^\n]|[\u0085\u2028\u2029]" .) }}{{ quote . }}{{ else }}{{ $block }}{{ end }}
+{{- /* The block is not the end of the document, where a program that trims documents would remove its last line break. */}}
 metadata:
   name: rook-config-override
   namespace: {{ $.Release.Namespace | quote }}
-data:
-  config: {{ if or $read.Error (regexMatch "\r[^\n]|[\u0085\u2028\u2029]" .) }}{{ quote . }}{{ else }}{{ $block }}{{ end }}
 {{- end }}

@@ -42,8 +42,8 @@ export interface CrushStep {
   readonly type?: string;
 }
 
-export function crushDump(ceph: Ceph): Promise<CrushMap> {
-  return ceph.command({ prefix: "osd crush dump" });
+export function crushDump(ceph: Ceph, options?: CephCommandOptions): Promise<CrushMap> {
+  return ceph.command({ prefix: "osd crush dump" }, options);
 }
 
 /** Parameters of a rule for replicated pools. */

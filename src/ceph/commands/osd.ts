@@ -26,6 +26,8 @@ export interface OsdMap {
   readonly max_osd: number;
   /** The PGs that other OSDs serve than CRUSH has chosen. */
   readonly pg_temp?: readonly { readonly pgid: string }[];
+  /** The PGs whose primary OSD the read balancer or a user has chosen. Linux ignores this list. */
+  readonly pg_upmap_primaries?: readonly { readonly pgid: string }[];
   /** Flags of buckets and single OSDs, by name: `{"node2": ["noout"]}`. */
   readonly crush_node_flags: Readonly<Record<string, readonly string[]>>;
   /**

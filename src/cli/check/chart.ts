@@ -5,9 +5,10 @@ import defaults from "../../../charts/rook-ceph-cluster/files/value-defaults.jso
 };
 import types from "../../../charts/rook-ceph-cluster/files/value-types.json" with { type: "json" };
 import { memoryProblems } from "../../api/shared/memory-problems.ts";
-import type { FieldFinding, Operator } from "./finding.ts";
+import { names } from "../../daemons/names.ts";
+import { similarName } from "../../hazards/similar-name.ts";
+import { type FieldFinding, type Operator, warning } from "./finding.ts";
 import type { Release } from "./releases.ts";
-import { similarName } from "./similar-name.ts";
 import { isUnknown } from "./unknown-values.ts";
 import { compose, type Place, Written } from "./written.ts";
 
@@ -38,6 +39,11 @@ function merge(below: Written, above: Written): Written {
     each.value === null ? undefined : merge(below.at(key), each),
   ]);
   return compose({ ...below.fields, ...Object.fromEntries(fields) }, above.place);
+}
+
+/** The values that the user has written for a release, without the chart's defaults. */
+export function valuesOf({ layers, place }: Release): Written {
+  return layers.reduce(merge, compose({}, place));
 }
 
 /**
@@ -96,7 +102,8 @@ const kindsOfLists = {
 } as const;
 
 /**
- * The objects of Ceph's kinds in a release, and of its StorageClasses what names their storage.
+ * The objects of Ceph's kinds in a release, its ceph.conf, and the parameters of its
+ * StorageClasses.
  * What comes from the chart's defaults has the release's place. The values of a patch (`isPartial`)
  * get no defaults.
  */
@@ -144,7 +151,27 @@ export function objectsOfRelease(
         ),
       ]),
     ...(isPartial ? [] : classesOf(values, release.namespace || "rook-ceph")),
+    ...overrideOf(values.at("configOverride"), namespace),
   ];
+}
+
+/** The chart writes the text as a block, which loses its indentation and ends with a line break. */
+function overrideOf({ text, place }: Written, namespace: string | undefined): Written[] {
+  if (text === "") return [];
+  const indentation = /^( *)\S/m.exec(text)?.[1] ?? "";
+  const config = `${text.replaceAll(new RegExp(`^${indentation}`, "gm"), "")}\n`;
+  const metadata = { name: names.override, namespace };
+  return [compose({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { config } }, place)];
+}
+
+/** The chart names the Secrets itself only in the class of an erasure coded pool. */
+function secretsOfRbd(namespace: string): Record<string, string> {
+  return {
+    "csi.storage.k8s.io/provisioner-secret-name": "rook-csi-rbd-provisioner",
+    "csi.storage.k8s.io/provisioner-secret-namespace": namespace,
+    "csi.storage.k8s.io/node-stage-secret-name": "rook-csi-rbd-node",
+    "csi.storage.k8s.io/node-stage-secret-namespace": namespace,
+  };
 }
 
 function clusterSpecOf(values: Written, isPartial: boolean): Written {
@@ -230,6 +257,7 @@ function classesOf(values: Written, namespace: string): Written[] {
     ...classes("cephECBlockPools", rbd, (name, entry) => ({
       pool: `${name}-metadata`,
       dataPool: name,
+      ...secretsOfRbd(namespace),
       clusterID: entry.at("parameters", "clusterID").text || clusterID,
     })),
     ...classes("cephFileSystems", `${prefix}.cephfs.csi.ceph.com`, (fsName, entry) => ({
@@ -247,8 +275,8 @@ function classesOf(values: Written, namespace: string): Written[] {
 }
 
 /** The toolbox is the one Pod whose memory is in the values, but in no object of Ceph's kinds. */
-export function toolboxFindings({ layers, place }: Release): (FieldFinding & Place)[] {
-  const toolbox = layers.reduce(merge, compose({}, place)).at("toolbox");
+export function toolboxFindings(release: Release): (FieldFinding & Place)[] {
+  const toolbox = valuesOf(release).at("toolbox");
   return ["limits", "requests"].flatMap((amounts) => {
     const memory = toolbox.at("resources", amounts, "memory");
     const severity =
@@ -257,7 +285,8 @@ export function toolboxFindings({ layers, place }: Release): (FieldFinding & Pla
     return memoryProblems(`toolbox.resources.${amounts}.memory`, given).map(
       ({ field, message: why }): FieldFinding & Place => {
         const message = `the value ${field} is ${JSON.stringify(given)}: ${why}`;
-        return { ...memory.place, severity, type: "rule", field, message };
+        const code = severity === "warning" ? "InvalidValue" : undefined;
+        return { ...memory.place, severity, type: "rule", field, message, code };
       },
     );
   });
@@ -278,10 +307,14 @@ export function valueFindings(
         search(each, type.each ?? { is: "any" }, `${path}[${index}]`),
       );
     return Object.entries(type.is === "group" ? written.fields : {}).flatMap(([key, each]) => {
-      const known = typeOfField(type, key);
       const field = `${path}${path && "."}${key}`;
+      // only Jackdaw's chart has a csi of its own
+      const known = operator === "rook" && field === "csi" ? undefined : typeOfField(type, key);
       if (known !== undefined) return search(each, known, field);
-      const similar = similarName(key, Object.keys(type.fields ?? {}));
+      const similar = similarName(
+        key,
+        Object.keys(type.fields ?? {}).filter((name) => name !== key),
+      );
       // a value inserted in the middle of cephClusterSpec adopts the fields after it; but any part
       // of a chart may have labels
       const mayBeOfCluster =
@@ -296,15 +329,8 @@ export function valueFindings(
       const isMeant =
         each.value === null || ["global", "sops", "enabled"].includes(field) || isUnknown(key);
       if (isMeant || (remedy === "" && (!isNamed || operator === "rook"))) return [];
-      return [
-        {
-          ...each.place,
-          severity: "warning",
-          type: "effect",
-          field,
-          message: `the value ${field} has no effect${remedy}`,
-        } as const,
-      ];
+      const message = `the value ${field} has no effect${remedy}`;
+      return [{ ...each.place, ...warning("NoEffect", "effect", field, message) }];
     });
   };
   return layers.flatMap((layer) => search(layer, valueTypes, ""));

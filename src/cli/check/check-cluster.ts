@@ -2,6 +2,7 @@ import cluster from "../../../manifests/cluster.yaml" with { type: "text" };
 import small from "../../../manifests/cluster-small.yaml" with { type: "text" };
 import common from "../../../manifests/common.yaml" with { type: "text" };
 import csi from "../../../manifests/csi.yaml" with { type: "text" };
+import { type CephConnector } from "../../ceph/ceph.ts";
 import type { Kube, TextReader } from "../../kube/index.ts";
 import { type Check, checkInstallation } from "./decide.ts";
 import type { Operator } from "./finding.ts";
@@ -16,10 +17,11 @@ export async function checkCluster(
   reader: TextReader,
   namespace: string,
   operator: Operator,
+  connector?: CephConnector,
 ): Promise<Check[]> {
   return checkInstallation(
     await observeInstallation(
-      { kube, reader, manifests: { cluster, small, common, csi } },
+      { kube, reader, connector, manifests: { cluster, small, common, csi } },
       namespace,
       operator,
     ),

@@ -1,13 +1,25 @@
-import type { Deployment } from "../../kube/index.ts";
+import { names } from "../../daemons/names.ts";
+import type { Deployment, KubeObject } from "../../kube/index.ts";
 import type { SimResource } from "../../simkube/index.ts";
 import { sayObjects } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
+import { acceptedIn } from "./accepted.ts";
 import { toolboxFindings, valueFindings } from "./chart.ts";
-import { type Completeness, checkObject } from "./check-object.ts";
+import { type Completeness, checkObject, type Question } from "./check-object.ts";
+import { hazardFindings } from "./file-hazards.ts";
 import type { FieldFinding, Operator } from "./finding.ts";
 import type { ManifestFile } from "./read-files.ts";
-import { classFindings, isCephClass, repetitionsIn } from "./references.ts";
+import {
+  classFindings,
+  clustersFor,
+  homelessFindings,
+  hostFindings,
+  isCephClass,
+  mistypedParameters,
+  repetitionsIn,
+} from "./references.ts";
 import { openRepository, type Unchecked, writtenOf } from "./repository.ts";
+import { rookChartFindings } from "./rook-chart.ts";
 import { type Unit, unitsOf } from "./units.ts";
 import { unknownPaths } from "./unknown-values.ts";
 import { locate, type Place, type Written } from "./written.ts";
@@ -46,7 +58,7 @@ export async function checkFiles(
   operator: Operator = "jackdaw",
 ): Promise<FilesResult> {
   const repository = openRepository(files);
-  const units = unitsOf(repository, operator);
+  const { units, strays } = unitsOf(repository, operator);
   const releases = units.flatMap(({ release }) => release ?? []);
   const unread = [
     ...repository.documents.filter((each) => "error" in each),
@@ -70,7 +82,9 @@ export async function checkFiles(
     ...releases.flatMap((release) => [
       ...valueFindings(release, operator),
       ...toolboxFindings(release),
+      ...(operator === "rook" ? rookChartFindings(release) : []),
     ]),
+    ...strays,
   ];
   const unopened = files.flatMap(({ name, unread: why }) =>
     why === undefined ? [] : [{ file: name, line: 1, column: 1, message: why }],
@@ -84,13 +98,14 @@ export async function checkFiles(
     used.flatMap(({ source, release }) => [source, ...(release?.layers ?? [])]),
   );
   const documents = writtenOf(repository.documents);
+  const isAccepted = acceptedIn(files);
   return {
     files: files.length,
     checked: checked.size,
     passedOver:
       repository.others +
       documents.filter((each) => !checked.has(each) && !sources.has(each)).length,
-    findings: inOrder([...ofFiles, ...findings], files),
+    findings: inOrder([...ofFiles, ...findings], files).filter((each) => !isAccepted(each)),
     clusters: inOrder(clusters, files),
     unchecked: inOrder([...unopened, ...missing, ...gaps], files),
     hasRook:
@@ -111,6 +126,16 @@ async function checkUnits(units: readonly Unit[], { resources, operator, hasAll 
   const ofCeph = units
     .flatMap(({ objects }) => objects)
     .filter((each) => each.at("kind").text.startsWith("Ceph"));
+  const clusters = units.flatMap(({ form, objects }) =>
+    form === "patch" ? [] : objects.filter(isCluster),
+  );
+  const wholeClusters = new Set(
+    units.flatMap((unit) =>
+      unit.objects.filter(
+        (each) => isCluster(each) && completenessOf(each, unit, patches) === "whole",
+      ),
+    ),
+  );
   const checked = new Set<Written>();
   const findings: FileFinding[] = [];
   const gaps: Unchecked[] = [];
@@ -124,22 +149,62 @@ async function checkUnits(units: readonly Unit[], { resources, operator, hasAll 
     // the chart's classes come with their storage, whatever else is missing
     const storage = hasAll || unit.release !== undefined ? ofCeph : [];
     for (const object of unit.objects) {
-      const found = isCephClass(object)
-        ? classFindings(object, storage)
-        : await checkObject(object, {
-            resources,
-            operator,
-            completeness: completenessOf(object, unit, patches),
-          });
+      const completeness = completenessOf(object, unit, patches);
+      const [first, ...others] = clustersFor(object, clusters);
+      const sibling = unit.release && unit.objects.find(isCluster);
+      const cluster = isCluster(object)
+        ? object
+        : (sibling ?? (others.length === 0 ? first : undefined));
+      const found = await findingsOf(object, storage, {
+        resources,
+        operator,
+        completeness,
+        isPartial: completeness !== "whole",
+        cluster,
+        placeOfDefaults: unit.release?.place,
+      });
       if (found === undefined) continue;
       checked.add(object);
-      for (const finding of found) add(object, finding);
+      const isWhole = hasAll && completeness === "whole";
+      const amongOthers = [
+        ...(isWhole ? homelessFindings(object, clusters) : []),
+        ...(isWhole && cluster && wholeClusters.has(cluster) ? hostFindings(object, cluster) : []),
+      ];
+      for (const finding of [...found, ...amongOthers]) add(object, finding);
       gaps.push(...gapsOf(object, unit));
     }
     const whole = unit.form === "whole" ? unit.objects.filter((each) => checked.has(each)) : [];
     for (const [object, finding] of repetitionsIn(whole)) add(object, finding);
   }
   return { checked, findings, gaps };
+}
+
+const isCluster = (object: Written) => object.at("kind").text === "CephCluster";
+
+/** Undefined for an object that does not concern Ceph, or about which the files tell nothing. */
+async function findingsOf(
+  object: Written,
+  storage: readonly Written[],
+  question: Question,
+): Promise<FieldFinding[] | undefined> {
+  if (titleOf(object) === `ConfigMap/${names.override}`)
+    return hazardFindings(object, withTexts(object, "data"), question);
+  if (!isCephClass(object)) return checkObject(object, question);
+  const own = [
+    ...mistypedParameters(object),
+    ...hazardFindings(object, withTexts(object, "parameters"), question),
+  ];
+  const compared = classFindings(object, storage);
+  return compared === undefined && own.length === 0 ? undefined : [...own, ...(compared ?? [])];
+}
+
+/** An object of Kubernetes' own kinds in which this field is a map of texts, as hazards expect. */
+function withTexts(object: Written, field: string): KubeObject {
+  const texts = Object.entries(object.at(field).fields).map(([key, { text, value }]) => [
+    key,
+    typeof value === "number" ? String(value) : text,
+  ]);
+  return { ...(object.value as KubeObject), [field]: Object.fromEntries(texts) };
 }
 
 const syntaxError = { severity: "error", type: "syntax" } as const;
@@ -187,12 +252,12 @@ function gapsOf(object: Written, { form }: Unit): Unchecked[] {
     : gap(locate(object, first), `variables or encrypted values in ${sayObjects(paths)}`);
 }
 
-/** Without repetitions, which arise where several releases share values. */
+/** Ready to print, and without repetitions, which arise where several releases share values. */
 function inOrder<T extends Place>(list: readonly T[], files: readonly ManifestFile[]): T[] {
   const ranks = new Map(files.map(({ name }, index) => [name, index]));
   const rankOf = ({ file }: Place) => ranks.get(file) ?? 0;
-  const unique = new Map(list.map((each) => [JSON.stringify(each), each]));
-  return [...unique.values()].sort(
-    (a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column,
-  );
+  // `withoutActions` has put these in the place of a template's actions
+  const texts = list.map((each) => JSON.stringify(each).replaceAll(/\$\(_+\)/g, "{{…}}"));
+  const unique = [...new Set(texts)].map((text) => JSON.parse(text) as T);
+  return unique.sort((a, b) => rankOf(a) - rankOf(b) || a.line - b.line || a.column - b.column);
 }

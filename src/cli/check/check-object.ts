@@ -17,6 +17,7 @@ import {
 import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { memoryProblems } from "../../api/shared/memory-problems.ts";
 import type { SpecProblem } from "../../api/shared/spec-problem.ts";
+import { similarName } from "../../hazards/similar-name.ts";
 import { judgeSpec } from "../../kinds/ceph-cluster/judge-spec.ts";
 import { childKinds, operatorKinds } from "../../kinds/index.ts";
 import type { Kind, KubeObject } from "../../kube/index.ts";
@@ -25,10 +26,10 @@ import { problemsOf } from "../../reconcile/limits.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import { fieldsOf, inspectCustom, type SimResource } from "../../simkube/index.ts";
 import { knownMinor } from "../plan/newer-rook.ts";
-import { clusterDangers, misspelledComponents } from "./dangers.ts";
-import type { FieldFinding, Operator } from "./finding.ts";
-import { similarName } from "./similar-name.ts";
+import { type HazardContext, hazardFindings } from "./file-hazards.ts";
+import { type FieldFinding, type Operator, warning } from "./finding.ts";
 import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
+import { unsupportedCeph } from "./unsupported-ceph.ts";
 import { partsOf, type Written } from "./written.ts";
 
 /**
@@ -37,9 +38,9 @@ import { partsOf, type Written } from "./written.ts";
  */
 export type Completeness = "whole" | "base" | "partial";
 
-interface Question {
+/** What the check of an object needs to know. */
+export interface Question extends HazardContext {
   readonly resources: readonly SimResource[];
-  readonly operator: Operator;
   readonly completeness: Completeness;
 }
 
@@ -65,6 +66,7 @@ export async function checkObject(
       type: "schema",
       field,
       message: `${field} is ${JSON.stringify(object.at(field).value) ?? "not set"}: ${remedy}`,
+      ...(severity === "warning" && { code: "UnknownField" as const }),
     },
   ];
   const meant = resources.find((each) => each.kind.toLowerCase() === kind.trim().toLowerCase());
@@ -89,15 +91,13 @@ export async function checkObject(
   if (apiVersion !== meant.apiVersion && !mayDiffer)
     return wrong("apiVersion", `write ${meant.apiVersion}`);
   if (kind !== meant.kind) return wrong("kind", `write ${meant.kind}`);
-  const dangers = kind === CephCluster.kind ? clusterDangers(object.at("spec"), operator) : [];
-  // for Jackdaw, they are among the fields without effect
-  const misspelled =
-    kind === CephCluster.kind && operator === "rook" ? misspelledComponents(object.at("spec")) : [];
+  const ofVersion =
+    kind === CephCluster.kind ? unsupportedCeph(object.at("spec", "cephVersion"), operator) : [];
   const found = await checkFields(meant, object, question);
   const kept = keptMisspellings(meant.schema, object, "").filter(
     ({ field }) => !found.some((each) => each.field === field),
   );
-  return [...found, ...dangers, ...misspelled, ...kept];
+  return [...found, ...ofVersion, ...kept];
 }
 
 const notInRook = `Rook 1.${knownMinor} does not have it; unless your version does, check its spelling and its indentation`;
@@ -105,8 +105,9 @@ const notInRook = `Rook 1.${knownMinor} does not have it; unless your version do
 async function checkFields(
   resource: SimResource,
   written: Written,
-  { operator, completeness }: Question,
+  question: Question,
 ): Promise<FieldFinding[]> {
+  const { operator, completeness } = question;
   // SOPS removes its record when it decrypts
   const { sops: _, ...given } = fieldsOf(written.value);
   const { stored, ...found } = inspectCustom(resource, given);
@@ -119,8 +120,11 @@ async function checkFields(
   const isMeant = (field: string) =>
     open.includes(field) ||
     (open.some((path) => isWithin(path, field)) && field.startsWith("metadata"));
+  // a field that only a template's actions fill is null without them
+  const isWritten = (field: string) =>
+    parts.has(field) && !(completeness === "partial" && parts.get(field)?.value === null);
   const mayCome = ({ field = "" }: { readonly field?: string | undefined }) =>
-    completeness !== "whole" && !parts.has(field);
+    completeness !== "whole" && !isWritten(field);
   const isTargetName = (field: string) => completeness === "partial" && field === "metadata.name";
   const invalid = found.refused
     .filter((each) => !isMeant(each.field) && !mayCome(each) && !isTargetName(each.field))
@@ -129,12 +133,20 @@ async function checkFields(
   const hasShape = found.refused.every(
     ({ field, message }) => isMeant(field) && !/must be of type (object|array)/.test(message),
   );
+  const wronglyTyped = found.refused
+    .filter(({ message }) => message.includes("must be of type"))
+    .map(({ field }) => field);
+  const typed = { spec: {}, ...fieldsOf(without(stored, wronglyTyped)) } as ManagedObject;
+  // without a field that has a wrong type, the others may seem to contradict each other
+  const isPartial = question.isPartial || wronglyTyped.some((field) => !open.includes(field));
+  const hazards = hazardFindings(written, typed, { ...question, isPartial });
   if (completeness === "partial" || !hasShape)
-    return [...unknown, ...invalid, ...memoryFindings(parts)];
+    return [...unknown, ...invalid, ...memoryFindings(parts), ...hazards];
   const mistyped = found.refused
     .filter(({ message }) => /must be of type (integer|number|boolean)/.test(message))
     .map(({ field }) => field);
-  const known = fieldsOf(without(stored, mistyped));
+  const names = standInsFor(parts, open);
+  const known = fieldsOf(without(stored, mistyped, names));
   const metadata = {
     name: "",
     namespace: "default",
@@ -144,7 +156,15 @@ async function checkFields(
   const object = { spec: {}, ...known, metadata } as ManagedObject;
   const doubtful = found.refused.flatMap(({ field }) => neighborhoodOf(field));
   const isCertain = ({ field = "" }: FieldFinding) =>
-    !open.some((path) => isWithin(path, field)) && !doubtful.some((path) => isWithin(field, path));
+    !open.some((path) => (names.has(path) ? path === field : isWithin(path, field))) &&
+    !doubtful.some((path) => isWithin(field, path));
+  const withNamesAsWritten = (finding: FieldFinding): FieldFinding => ({
+    ...finding,
+    message: [...names].reduce(
+      (message, [path, name]) => message.replaceAll(name, () => parts.get(path)?.text ?? name),
+      finding.message,
+    ),
+  });
   const judged = [
     ...celFindings(resource.schema, known, ""),
     ...(await ruleFindings(object, operator)),
@@ -152,9 +172,22 @@ async function checkFields(
   return [
     ...unknown,
     ...invalid,
-    ...judged.filter((each) => isCertain(each) && !mayCome(each)),
+    ...judged.filter((each) => isCertain(each) && !mayCome(each)).map(withNamesAsWritten),
     ...effectFindings(object, operator),
+    ...hazards,
   ];
+}
+
+/**
+ * A valid name for each entry of a list whose name has a variable, by the name's path. With these,
+ * the rules go on to the entry's other fields.
+ */
+function standInsFor(
+  parts: ReadonlyMap<string, Written>,
+  open: readonly string[],
+): Map<string, string> {
+  const paths = open.filter((path) => /^spec\..*\]\.name$/.test(path) && parts.get(path)?.text);
+  return new Map(paths.map((path, index) => [path, `stand-in-${index}-name`]));
 }
 
 /**
@@ -166,17 +199,27 @@ function neighborhoodOf(field: string): string[] {
   return parent === "spec" ? [field] : [parent, parent.replace(/erasureCoded$/, "replicated")];
 }
 
-function without(value: unknown, paths: readonly string[], path = ""): unknown {
+/**
+ * A value without the fields at `paths`, and with the `replaced` ones. An element of a list becomes
+ * an empty map instead, so that the others keep their indexes.
+ */
+function without(
+  value: unknown,
+  paths: readonly string[],
+  replaced: ReadonlyMap<string, string> = new Map(),
+  path = "",
+): unknown {
   if (Array.isArray(value))
-    return value.map((each, index) => without(each, paths, `${path}[${index}]`));
-  if (typeof value !== "object" || value === null) return value;
-  const fields = Object.entries(value).map(
-    ([key, each]) => [key, each, `${path}${path && "."}${key}`] as const,
-  );
+    return value.map((each, index) => {
+      const element = `${path}[${index}]`;
+      return paths.includes(element) ? {} : without(each, paths, replaced, element);
+    });
+  if (typeof value !== "object" || value === null) return replaced.get(path) ?? value;
   return Object.fromEntries(
-    fields.flatMap(([key, each, field]) =>
-      paths.includes(field) ? [] : [[key, without(each, paths, field)]],
-    ),
+    Object.entries(value).flatMap(([key, each]) => {
+      const field = `${path}${path && "."}${key}`;
+      return paths.includes(field) ? [] : [[key, without(each, paths, replaced, field)]];
+    }),
   );
 }
 
@@ -192,7 +235,7 @@ function unknownField(field: string, { schema }: SimResource, operator: Operator
   }, schema);
   const similar = similarName(key, Object.keys(parent?.properties ?? {}));
   if (operator === "rook" && similar === undefined && field.startsWith("spec."))
-    return { ...refused(field, `Unknown field: ${notInRook}`), severity: "warning" };
+    return warning("UnknownField", "schema", field, `${field}: Unknown field: ${notInRook}`);
   return refused(
     field,
     `Unknown field: ${similar === undefined ? "check its spelling and its indentation" : `write ${similar}`}`,
@@ -222,14 +265,7 @@ function keptMisspellings(
       : undefined;
     return similar === undefined
       ? []
-      : [
-          {
-            severity: "warning",
-            type: "effect",
-            field,
-            message: `${field} has no effect; write ${similar}`,
-          },
-        ];
+      : [warning("NoEffect", "effect", field, `${field} has no effect; write ${similar}`)];
   });
 }
 
@@ -304,16 +340,20 @@ const isOf = <T extends KubeObject>(kind: Kind<T>, object: KubeObject): object i
 
 function ofProblem(problem: SpecProblem, severity: FieldFinding["severity"]): FieldFinding {
   const field = problem.field === "metadata.name" ? problem.field : `spec.${problem.field}`;
-  return { severity, type: "rule", field, message: sayProblems([problem]) };
+  const message = sayProblems([problem]);
+  if (severity === "warning") return warning("InvalidValue", "rule", field, message);
+  return { severity, type: "rule", field, message };
 }
 
 async function ruleFindings(object: ManagedObject, operator: Operator): Promise<FieldFinding[]> {
   // the limits of sizes are Jackdaw's own
   const holds = ({ size }: SpecProblem) => operator === "jackdaw" || size === undefined;
   // Rook ignores, or only logs, many of the values that Jackdaw refuses; but no daemon runs with
-  // too little memory
+  // too little memory, and Rook also refuses mons that share the ports of a node
   const isFatal = ({ field }: SpecProblem) =>
-    operator === "jackdaw" || field.endsWith(".limits.memory");
+    operator === "jackdaw" ||
+    field.endsWith(".limits.memory") ||
+    field === "mon.allowMultiplePerNode";
   if (isOf(CephCluster, object))
     return validateCluster(object.spec)
       .filter(holds)
@@ -350,12 +390,7 @@ function problemsInSteps(object: KubeObject): readonly SpecProblem[] {
 function effectFindings(object: ManagedObject, operator: Operator): FieldFinding[] {
   const ignored = (path: string, why: string): FieldFinding => {
     const [, name = path, remark = ""] = /^(.*?)( \(.*\))?$/s.exec(path) ?? [];
-    return {
-      severity: "warning",
-      type: "effect",
-      field: `spec.${name}`,
-      message: `spec.${name} ${why}${remark}`,
-    };
+    return warning("NoEffect", "effect", `spec.${name}`, `spec.${name} ${why}${remark}`);
   };
   const isOwn = operator === "jackdaw";
   const paths =

@@ -534,6 +534,7 @@ describe("the check of an installation", () => {
       expect.stringMatching(/^failed: .*block/),
       "failed: node1 cannot mount volumes over msgr2, which needs Linux 5.11; update the kernel",
       "warning: mon.count is 5 in namespace rook-ceph, but only 3 of 3 nodes can take a mon",
+      expect.stringMatching(/^warning: .*StorageClass block lacks pool.*\[ClassLacksParameter]$/),
     ]);
     const annotations = { "csi.volume.kubernetes.io/nodeid": `{"${provisioner}":"node2"}` };
     store.change(Node, nodeOf(2), (each) => ({

@@ -4,6 +4,7 @@ import { classesOf, hasRegistered, lackOfDrivers } from "../../csi/observe/drive
 import { schedulingOf } from "../../daemons/pod/placement.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
+import { type HazardCode } from "../../hazards/find-hazards.ts";
 import {
   explainCsi,
   firstKernelWith,
@@ -33,6 +34,8 @@ export interface Check {
   readonly message: string;
   /** What to run for a remedy. */
   readonly command?: string | undefined;
+  /** That of a hazard. */
+  readonly code?: HazardCode;
 }
 
 type Verdict = Omit<Check, "name">;
@@ -74,6 +77,7 @@ const checks = {
   kernels,
   nodes,
   fences,
+  hazards,
 } as const;
 
 /** Under Rook, the versions, CRDs, rights and policies that Jackdaw needs do not matter. */
@@ -86,6 +90,7 @@ const checksForRook = {
   kernels,
   nodes,
   fences,
+  hazards,
 } as const;
 
 /** The results of all checks, in a fixed order. */
@@ -106,6 +111,19 @@ export function checkInstallation(seen: Installation): Check[] {
 /** Most installations have none, so it has no line for that. */
 function fences(seen: Installation): readonly Verdict[] {
   return need(seen.fences).map((message) => warning(message));
+}
+
+/** A cluster without hazards has no line. */
+function hazards(seen: Installation): readonly Verdict[] {
+  return need(seen.hazards).flatMap(({ namespace, hazards: found, isComplete }): Verdict[] => {
+    const warnings = found.map(({ title, message, code }) => ({
+      ...warning(`${title} in namespace ${namespace}: ${message} [${code}]`),
+      code,
+    }));
+    if (isComplete) return warnings;
+    const gap = `Ceph in namespace ${namespace} gave no answer, so its pools' disks are not checked`;
+    return [...warnings, { result: "unknown", message: gap }];
+  });
 }
 
 /** The releases of Kubernetes that the end-to-end tests run on; the README's badge names them. */

@@ -3,6 +3,7 @@ import {
   isAlias,
   isMap,
   isNode,
+  isPair,
   isScalar,
   isSeq,
   LineCounter,
@@ -155,6 +156,8 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
     });
     const offset = document.contents?.range[0] ?? 0;
     try {
+      if (expandedSize(document.contents, new Map()) > mostCharacters)
+        return invalid("with its aliases expanded, the document has more than 4 MiB", offset);
       // as the API server gets it: JSON, in which aliases are copies
       const value: unknown = JSON.parse(
         JSON.stringify(document.toJS({ maxAliasCount: 10_000 }) ?? null),
@@ -170,6 +173,21 @@ function parse({ text, start, isKustomized }: DocumentText, isLocated: boolean):
       return invalid((cause as Error).message.split("\n")[0] ?? "", offset);
     }
   });
+}
+
+/**
+ * About the number of characters of a node with all aliases replaced, without replacing them.
+ * `anchors` collects the sizes of the anchors so far, in the order of the text.
+ */
+function expandedSize(node: unknown, anchors: Map<string, number>): number {
+  if (isAlias(node)) return anchors.get(node.source) ?? 0;
+  if (isPair(node)) return expandedSize(node.key, anchors) + expandedSize(node.value, anchors);
+  if (!isNode(node)) return 0;
+  const items: readonly unknown[] = isMap(node) || isSeq(node) ? node.items : [];
+  const own = isScalar(node) ? String(node.value).length + 1 : 1;
+  const size = items.reduce<number>((sum, item) => sum + expandedSize(item, anchors), own);
+  if (node.anchor !== undefined) anchors.set(node.anchor, size);
+  return size;
 }
 
 function unpack(written: Written): Written[] {

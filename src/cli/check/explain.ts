@@ -17,9 +17,11 @@ const colors = {
 const nothingChecked =
   "Nothing was checked: these files have no object of Ceph's kinds, and no values of the chart rook-ceph-cluster";
 
-const sayPlace = ({ file, line, column }: Place) => `${file}:${line}:${column}`;
-const sayFinding = ({ object, message }: FileFinding) =>
-  `${object === undefined ? "" : `${object}: `}${message}`;
+// GitHub Actions takes a line that begins with :: for a command
+const sayPlace = ({ file, line, column }: Place) =>
+  `${/^\s*::/.test(file) ? "./" : ""}${file}:${line}:${column}`;
+const sayFinding = ({ object, message, code }: FileFinding) =>
+  `${object === undefined ? "" : `${object}: `}${message}${code === undefined ? "" : ` [${code}]`}`;
 
 /**
  * One line for each finding, in the form that editors and CI systems link to the file, then what it
@@ -82,6 +84,7 @@ const titles: Readonly<Record<Check["name"], string>> = {
   kernels: "Kernels",
   nodes: "Nodes",
   fences: "Fences",
+  hazards: "Hazards",
 };
 
 /** The checks and a summary. A command stays on one line, so that users can copy it. */

@@ -1,5 +1,19 @@
-/** The operator for which the checks judge. */
-export type Operator = "jackdaw" | "rook";
+import type { HazardCode } from "../../hazards/find-hazards.ts";
+
+export type { Operator } from "../../hazards/hazard.ts";
+
+/** The codes of warnings about files that are no hazards. docs/checking-manifests.md lists them. */
+export type FileWarningCode =
+  | "UnknownField"
+  | "InvalidValue"
+  | "NoEffect"
+  | "ValuesNotRead"
+  | "KeyRenderedTwice"
+  | "UnsupportedCeph"
+  | "StorageNotInFiles"
+  | "NamespaceWithoutCluster"
+  | "TooFewNodes"
+  | "NameRepeated";
 
 /** What is wrong with one field of a manifest. */
 export interface FieldFinding {
@@ -18,4 +32,16 @@ export interface FieldFinding {
   readonly field?: string | undefined;
   /** Names the field. */
   readonly message: string;
+  /** Every warning has one, by which a comment accepts it. An error has none. */
+  readonly code?: HazardCode | FileWarningCode | undefined;
+}
+
+/** A warning about a field. */
+export function warning(
+  code: HazardCode | FileWarningCode,
+  type: FieldFinding["type"],
+  field: string,
+  message: string,
+): FieldFinding {
+  return { severity: "warning", type, field, message, code };
 }

@@ -2,6 +2,7 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { crdOf } from "../../api/crd/crd.ts";
 import { listIfInstalled, unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { type CephConnector } from "../../ceph/ceph.ts";
 import { Driver } from "../../csi/observe/drivers.ts";
 import { leftOverFences } from "../../kinds/ceph-cluster/for-commands.ts";
 import { loadCrds } from "../../kinds/index.ts";
@@ -27,6 +28,7 @@ import { namespaceObjects } from "../../rights.ts";
 import { fieldsOf } from "../../simkube/index.ts";
 import { parseJson } from "../../text.ts";
 import { isJackdaw, operatorName } from "../connect.ts";
+import { type ObservedHazards, observeHazards } from "../hazards.ts";
 import { type DroppedFields, droppedFields } from "../plan/newer-rook.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
 import type { Operator } from "./finding.ts";
@@ -90,11 +92,15 @@ export interface Installation {
   readonly protectedNamespaces: Seen<readonly string[]>;
   /** A sentence for each node that the operator has fenced. */
   readonly fences: Seen<readonly string[]>;
+  /** One entry for each CephCluster. */
+  readonly hazards: Seen<readonly ObservedHazards[]>;
 }
 
 interface Sources {
   readonly kube: Kube;
   readonly reader: Pick<TextReader, "read">;
+  /** Reaches Ceph, for the hazards that depend on its disks. */
+  readonly connector?: CephConnector | undefined;
   /** The texts of these files in manifests/; `small` is cluster-small.yaml. */
   readonly manifests: Readonly<Record<"cluster" | "small" | "common" | "csi", string>>;
 }
@@ -106,7 +112,7 @@ interface Sources {
  * @throws KubeError if the API server does not even tell its version
  */
 export async function observeInstallation(
-  { kube: client, reader, manifests }: Sources,
+  { kube: client, reader, connector, manifests }: Sources,
   given: string,
   judgedFor: Operator = "jackdaw",
 ): Promise<Installation> {
@@ -153,6 +159,18 @@ export async function observeInstallation(
       see(kube.get(CustomResourceDefinition, snapshots).then((found) => found !== undefined)),
     ]);
   const protectedNamespaces = await see(protectedIn(kube));
+  const allNodes = "value" in nodes ? nodes.value : [];
+  const sources = {
+    kube,
+    connector,
+    operator: judgedFor,
+    operatorNamespace: namespace,
+    nodes: allNodes,
+  };
+  const hazards =
+    "value" in clusters
+      ? await see(Promise.all(clusters.value.map((each) => observeHazards(sources, each))))
+      : clusters;
   return {
     judgedFor,
     version,
@@ -171,7 +189,8 @@ export async function observeInstallation(
     classes,
     hasSnapshotKinds,
     protectedNamespaces,
-    fences: await see(leftOverFences(kube, homes, "value" in nodes ? nodes.value : [])),
+    fences: await see(leftOverFences(kube, homes, allNodes)),
+    hazards,
   };
 }
 

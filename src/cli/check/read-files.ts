@@ -1,9 +1,11 @@
 // The calls are synchronous: on a busy machine, several trips to the thread pool for each of a
 // thousand files take longer than the check.
+
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, normalize } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { SettingsError } from "../read-flags.ts";
+import { isAboutCeph } from "./about-ceph.ts";
 
 /** A file that may contain manifests. */
 export interface ManifestFile {
@@ -77,9 +79,23 @@ function readPath(path: string, isWanted: (path: string) => boolean): ManifestFi
     return isExcluded ? [] : [{ name: path, text: textOf(path), isFound: false }];
   }
   const names = filesBelow(path, isWanted);
-  if (names.length === 0)
+  const files = names.flatMap((name) =>
+    manifestName.test(name) ? readFound(name) : unreadable(name),
+  );
+  if (files.length === 0)
     throw new SettingsError(`the folder "${path}" has no file that ends in .yaml, .yml or .json`);
-  return names.map(readFound);
+  return files;
+}
+
+const manifestName = /\.(ya?ml|json)$/i;
+
+/** The endings of templates and programs that may produce manifests or values. */
+const otherName = /\.(gotmpl|tmpl|tpl|template|j2|jinja2?|tftpl|tf|jsonnet|libsonnet|cue|nix)$/i;
+
+/** Such a file is only named, and only if it mentions Ceph's kinds or the chart's values. */
+function unreadable(name: string): ManifestFile[] {
+  const unread = "a file in another language that mentions Ceph; check what it renders";
+  return isAboutCeph(readFound(name)) ? [{ name, text: "", isFound: true, unread }] : [];
 }
 
 function textOf(path: string): string {
@@ -114,7 +130,7 @@ function filesBelow(folder: string, isWanted: (path: string) => boolean): string
     const path = join(folder, entry.name);
     if (!isWanted(path)) return [];
     if (entry.isDirectory()) return filesBelow(path, isWanted);
-    return /\.(ya?ml|json)$/i.test(entry.name) ? [path] : [];
+    return manifestName.test(entry.name) || otherName.test(entry.name) ? [path] : [];
   });
   return found.sort();
 }

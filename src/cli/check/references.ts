@@ -1,8 +1,8 @@
 import { type CephFilesystem, dataPoolsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { sayObjects } from "../../text.ts";
-import type { FieldFinding } from "./finding.ts";
+import { counted, sayObjects } from "../../text.ts";
+import { type FieldFinding, warning } from "./finding.ts";
 import { isUnknown } from "./unknown-values.ts";
-import type { Written } from "./written.ts";
+import { partsOf, type Written } from "./written.ts";
 
 const nameOf = (object: Written) => object.at("metadata", "name").text;
 
@@ -43,7 +43,7 @@ export function classFindings(
     if (text === "" || names.includes(text) || [text, ...names].some(isUnknown)) return [];
     const others = names.length === 0 ? "" : `; they have ${sayObjects([...new Set(names)])}`;
     const message = `${field} is ${JSON.stringify(text)}, but these files have no such ${what}, so claims would stay Pending${others}`;
-    return [{ severity: "warning", type: "reference", field, message }];
+    return [warning("StorageNotInFiles", "reference", field, message)];
   };
   const provisioner = storageClass.at("provisioner").text;
   if (provisioner.endsWith("/bucket"))
@@ -60,6 +60,83 @@ export function classFindings(
   const pools = named.flatMap(poolsOf);
   // a file system without pools in its spec is adopted with those that it has
   return pools.length === 0 ? [] : lacking("pool", "data pool in that CephFilesystem", pools);
+}
+
+/** The error for each parameter that is no text. Kubernetes refuses such a class. */
+export function mistypedParameters(storageClass: Written): FieldFinding[] {
+  return Object.entries(storageClass.at("parameters").fields).flatMap(([key, { value }]) => {
+    if (typeof value !== "number" && typeof value !== "boolean") return [];
+    const field = `parameters.${key}`;
+    const message = `${field} is ${value}, but Kubernetes accepts only text; write "${value}" in quotes`;
+    return [{ severity: "error", type: "schema", field, message }];
+  });
+}
+
+/** The namespace of an object, or that of a StorageClass's cluster; empty if it is unknown. */
+function homeOf(object: Written): string {
+  const home = isCephClass(object)
+    ? object.at("parameters", "clusterID")
+    : object.at("metadata", "namespace");
+  return isUnknown(home.text) ? "" : home.text;
+}
+
+/** Those of the CephClusters to which an object may belong. */
+export function clustersFor(object: Written, clusters: readonly Written[]): Written[] {
+  const home = homeOf(object);
+  return clusters.filter((each) => home === "" || ["", home].includes(homeOf(each)));
+}
+
+/** The kinds that an operator serves only in the namespace of a CephCluster. */
+const besideCluster: readonly string[] = ["CephBlockPool", "CephFilesystem", "CephObjectStore"];
+
+/** The warning for storage in a namespace in which none of the files' CephClusters is. */
+export function homelessFindings(object: Written, clusters: readonly Written[]): FieldFinding[] {
+  const isHomeless =
+    besideCluster.includes(object.at("kind").text) &&
+    clusters.length > 0 &&
+    clustersFor(object, clusters).length === 0;
+  if (!isHomeless) return [];
+  const homes = sayObjects([...new Set(clusters.map(homeOf))]);
+  const message = `metadata.namespace is ${homeOf(object)}, but these files have a CephCluster only in ${homes}, so no operator would create this storage`;
+  return [warning("NamespaceWithoutCluster", "reference", "metadata.namespace", message)];
+}
+
+/**
+ * The warning for each pool that needs more hosts than its CephCluster lists. Both objects must be
+ * whole. A running cluster may still have OSDs on nodes that have left the list, so there the
+ * operator counts in Ceph's CRUSH map instead.
+ */
+export function hostFindings(object: Written, cluster: Written): FieldFinding[] {
+  const storage = cluster.at("spec", "storage");
+  const hosts = storage.at("nodes").items.length;
+  const hasOtherHosts =
+    (storage.at("useAllNodes").value ?? false) !== false ||
+    storage.at("storageClassDeviceSets").items.length > 0;
+  if (hosts === 0 || hasOtherHosts || !besideCluster.includes(object.at("kind").text)) return [];
+  const pools = partsOf(object).filter(([path]) =>
+    /^spec(\.(metadataPool|dataPool|dataPools\[\d+\]))?$/.test(path),
+  );
+  return pools.flatMap(([path, pool]) => {
+    const needed = hostsNeededBy(pool);
+    if (needed <= hosts) return [];
+    const message = `${path} needs ${needed} hosts for its copies or chunks, but the CephCluster lists ${counted(hosts, "node")}; add nodes, reduce that number, or set failureDomain to osd`;
+    return warning("TooFewNodes", "reference", path, message);
+  });
+}
+
+/** 0 unless the pool certainly puts each copy or chunk on a host of its own. */
+function hostsNeededBy(pool: Written): number {
+  const numberAt = (...keys: string[]) => {
+    const { value } = pool.at(...keys);
+    return typeof value === "number" ? value : 0;
+  };
+  const isPlain =
+    ["", "host"].includes(pool.at("failureDomain").text) &&
+    pool.at("parameters", "crush_rule").value === undefined &&
+    numberAt("replicated", "replicasPerFailureDomain") <= 1 &&
+    numberAt("erasureCoded", "crushOSDsPerFailureDomain") <= 1;
+  const chunks = numberAt("erasureCoded", "dataChunks") + numberAt("erasureCoded", "codingChunks");
+  return isPlain ? Math.max(chunks, numberAt("replicated", "size")) : 0;
 }
 
 function poolsOf(filesystem: Written): string[] {
@@ -84,11 +161,7 @@ export function repetitionsIn(objects: readonly Written[]): (readonly [Written, 
   return [...groups.values()].flatMap(([first, ...later]) => {
     const message = `metadata.name is also that of the object in line ${first?.place.line}, and only one of them can exist`;
     return later.map(
-      (each) =>
-        [
-          each,
-          { severity: "warning", type: "reference", field: "metadata.name", message },
-        ] as const,
+      (each) => [each, warning("NameRepeated", "reference", "metadata.name", message)] as const,
     );
   });
 }

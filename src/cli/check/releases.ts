@@ -1,6 +1,7 @@
 import { basename } from "node:path";
+import { chartKeys } from "./about-ceph.ts";
 import { parseField, type Unread } from "./documents.ts";
-import { chartKeys, type Repository, type Unchecked, writtenOf } from "./repository.ts";
+import { type Repository, type Unchecked, writtenOf } from "./repository.ts";
 import { nest, type Place, partsOf, Written } from "./written.ts";
 
 /** One use of the chart rook-ceph-cluster. */
@@ -19,6 +20,8 @@ export interface Release {
    * more for the user's templates.
    */
   readonly isNamed: boolean;
+  /** The version of the chart as the files name it, which may be a range; empty if they do not. */
+  readonly version?: string;
 }
 
 type Layer = Written | Unchecked | Unread;
@@ -36,7 +39,8 @@ export const openTemplate = (place: Place): Unchecked => ({
   message: "the values that this template may add",
 });
 
-const isChart = ({ text }: Written) => /(^|\/)rook-ceph-cluster\/?$/.test(text);
+/** Whether a name or an address is that of the cluster's chart. */
+export const isChart = ({ text }: Written): boolean => /(^|\/)rook-ceph-cluster\/?$/.test(text);
 
 const hasChartKeys = ({ fields }: Written) =>
   Object.entries(fields).some(
@@ -45,11 +49,12 @@ const hasChartKeys = ({ fields }: Written) =>
 
 /**
  * The releases that a document describes: as Flux's HelmRelease, Argo CD's Application, a
- * kustomization or a chart's dependency.
+ * kustomization, a chart's dependency or a helmfile.
  */
 export function releasesIn(document: Written, repository: Repository): Release[] {
   const release = (at: Written, namespace: string, layers: readonly Layer[]): Release => ({
     place: at.place,
+    version: versionOf(at, repository),
     namespace,
     layers: layers.filter((each) => each instanceof Written).filter(({ isMap }) => isMap),
     missing: layers.filter((each) => "message" in each),
@@ -59,7 +64,7 @@ export function releasesIn(document: Written, repository: Repository): Release[]
   const spec = document.at("spec");
   if (document.at("kind").text === "HelmRelease") {
     const namespace = spec.at("targetNamespace").text || document.at("metadata", "namespace").text;
-    if (!hasChartOfFlux(spec, repository)) return [];
+    if (!chartsOfFlux(spec, repository).some(isChart)) return [];
     return [
       release(document, namespace, [
         ...spec.at("valuesFrom").items.flatMap((each) => valuesFrom(each, repository)),
@@ -112,6 +117,24 @@ export function releasesIn(document: Written, repository: Repository): Release[]
           repository.beside(chart, "values.yaml")?.map((values) => values.at(key)) ?? [],
         );
       }),
+    // a helmfile lists files and maps of values
+    ...document
+      .at("releases")
+      .items.filter((entry) => isChart(entry.at("chart")))
+      .map((entry) => {
+        const layers = entry.at("values").items.flatMap((each) => {
+          if (each.isMap) return [each];
+          return each.text.endsWith(".gotmpl") ? [openTemplate(each.place)] : inFile(each);
+        });
+        const others = ["set", "secrets", "inherit"].flatMap(
+          (key) => entry.children.get(key) ?? [],
+        );
+        const unread = others.map(({ place }) => ({
+          ...place,
+          message: "the values that this key adds",
+        }));
+        return release(entry, entry.at("namespace").text, [...layers, ...unread]);
+      }),
   ];
 }
 
@@ -126,16 +149,36 @@ function objectsNamed(kind: string, name: string, { documents }: Repository): Wr
   );
 }
 
-function hasChartOfFlux(spec: Written, repository: Repository): boolean {
-  const name = spec.at("chartRef", "name");
-  const sources = objectsNamed(spec.at("chartRef", "kind").text, name.text, repository);
+/** The OCIRepositories or HelmCharts that the spec of a HelmRelease refers to. */
+function sourcesOfFlux(spec: Written, repository: Repository): Written[] {
+  const reference = spec.at("chartRef");
+  return objectsNamed(reference.at("kind").text, reference.at("name").text, repository);
+}
+
+/** The names and addresses that tell which chart the spec of a HelmRelease installs. */
+export function chartsOfFlux(spec: Written, repository: Repository): Written[] {
+  const sources = sourcesOfFlux(spec, repository);
   const charts = sources.flatMap((source) => [
     source.at("spec", "url"),
     source.at("spec", "chart"),
   ]);
-  return [spec.at("chart", "spec", "chart"), ...(sources.length > 0 ? charts : [name])].some(
-    isChart,
+  const name = spec.at("chartRef", "name");
+  return [spec.at("chart", "spec", "chart"), ...(sources.length > 0 ? charts : [name])];
+}
+
+/** `at` is a HelmRelease, a source of Argo CD, or an entry that names a chart. */
+function versionOf(at: Written, repository: Repository): string {
+  const ofSources = sourcesOfFlux(at.at("spec"), repository).map(
+    (source) => source.at("spec", "ref", "tag").text || source.at("spec", "version").text,
   );
+  // sources of one name may belong to different clusters
+  const [ofSource = ""] = new Set(ofSources).size === 1 ? ofSources : [];
+  const own = [
+    at.at("spec", "chart", "spec", "version"),
+    at.at("targetRevision"),
+    at.at("version"),
+  ];
+  return own.find(({ text }) => text !== "")?.text ?? ofSource;
 }
 
 /**

@@ -214,7 +214,7 @@ describe("what a program fills in later", () => {
 
   test("hides no other finding", async () => {
     const text = cluster(
-      `mon:\n  count: ${variable}\nresources: { osd: { limits: { memory: 60m } } }\nstorage: { deviceFilter: "(" }`,
+      `mon:\n  count: ${variable}\nresources: { osd: { limits: { memory: 60m } } }\nstorage: { useAllNodes: true, deviceFilter: "(" }`,
     );
     expect(await said({ "a.yaml": text.replace("name: a", `name: ${variable}`) })).toEqual(
       like("0.06 bytes", "regular expression"),
@@ -350,14 +350,16 @@ describe("a patch", () => {
 });
 
 describe("what hurts", () => {
+  const secrets = "csi.storage.k8s.io/secret-name: a, csi.storage.k8s.io/secret-namespace: b";
+
   test.each([
     ["v17.2.5", ["the oldest supported version is 18.2"], []],
     ["v17", ["the oldest supported version is 18.2"], []],
     ["v18", [], []],
     ["v18.2.6@sha256:12", ["critical regression"], ["critical regression"]],
-    ["v20.2.0-20251104", ["read affinity (", "allow_ec"], ["read affinity (", "allow_ec"]],
+    ["v20.2.0-20251104", ["read affinity, so the operator keeps that off"], ["read affinity ("]],
     ["v20.2.5", [], []],
-    ["v21.2.0", ["set cephVersion.allowUnsupported"], []],
+    ["v21.2.0", ["set cephVersion.allowUnsupported"], ["newer than the Ceph 20"]],
   ])("is told by the tag %s", async (tag, forJackdaw, forRook) => {
     const files = { "a.yaml": cluster("", `quay.io/ceph/ceph:${tag}`) };
     expect([await said(files), await said(files, "rook")]).toEqual([
@@ -369,7 +371,7 @@ describe("what hurts", () => {
   test("is a confirmation to destroy data, and a name that occurs twice", async () => {
     const text = `${cluster("cleanupPolicy: { confirmation: yes-really-destroy-data }")}---\n${cluster()}`;
     expect(await said({ "a.yaml": text, "b.yaml": cluster() })).toEqual(
-      like("8:20 warning spec.cleanupPolicy", "object in line 1"),
+      like("8:20 warning cleanupPolicy.confirmation", "object in line 1"),
     );
   });
 
@@ -391,8 +393,7 @@ describe("what hurts", () => {
   });
 
   test("is a StorageClass without its pool, if the files have its cluster", async () => {
-    const storageClass =
-      "kind: StorageClass\nprovisioner: a.rbd.csi.ceph.com\nparameters: { clusterID: rook-ceph, pool: images }";
+    const storageClass = `kind: StorageClass\nprovisioner: a.rbd.csi.ceph.com\nparameters: { clusterID: rook-ceph, pool: images, ${secrets} }`;
     const beside = (text: string) => said({ "a.yaml": storageClass, "b.yaml": text });
     expect(await beside(release(""))).toEqual(
       like('a.yaml:3:37 warning parameters.pool is "images", but these files have no such'),
@@ -411,7 +412,7 @@ describe("what hurts", () => {
   test("is a class of the chart whose data pool has another name", async () => {
     const pools =
       "metadataPool: { replicated: { size: 3 } }, dataPools: [{ name: big, replicated: { size: 3 } }]";
-    const values = `cephFileSystems:\n- name: f\n  spec: { ${pools}, metadataServer: { activeCount: 1 } }\n  storageClass: { enabled: true, name: f }`;
+    const values = `cephFileSystems:\n- name: f\n  spec: { ${pools}, metadataServer: { activeCount: 1 } }\n  storageClass: { enabled: true, name: f, parameters: { ${secrets} } }`;
     expect(await said({ "v.yaml": values })).toEqual(
       like('v.yaml:4:3 warning parameters.pool is "f-data0"'),
     );

@@ -1,4 +1,5 @@
 import { basename, dirname, resolve, sep } from "node:path";
+import { isAboutCeph } from "./about-ceph.ts";
 import { type DocumentText, type Parsed, parseDocuments, splitDocuments } from "./documents.ts";
 import type { ManifestFile } from "./read-files.ts";
 import type { Place, Written } from "./written.ts";
@@ -19,16 +20,15 @@ export interface Repository {
    * run has no such file.
    */
   readonly beside: (reference: Written, path?: string) => readonly Written[] | undefined;
-  /** The same for a path from the root of some Git repository, which may be this one. */
+  /** Whether the run has a file with this path. */
+  readonly has: (path: string) => boolean;
+  /**
+   * The same as `beside` for a path from the root of some Git repository, which may be this one.
+   */
   readonly fromRoot: (path: string) => readonly Written[] | undefined;
 }
 
-/** The values that only the cluster's chart has. */
-export const chartKeys = /\bceph(?:ClusterSpec|(?:EC)?BlockPools|FileSystems|ObjectStores|Image)\b/;
-
-const aboutCeph =
-  /kind\W+(?:Ceph[A-Z]|ObjectBucket)|ceph\.rook\.io\/(?:v|bucket)|objectbucket\.io\/v|\.csi\.ceph\.com/;
-const aboutCharts = /rook-ceph-(?:cluster|operator)/;
+const aboutCharts = /rook-ceph-(?:cluster|operator)|charts\/rook-ceph\b|rook\/rook-ceph\b/;
 
 /**
  * Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text
@@ -69,6 +69,7 @@ export function openRepository(files: readonly ManifestFile[]): Repository {
     others,
     beside: (reference, path = reference.text) =>
       contentOf(resolve(dirname(reference.place.file), path)),
+    has: (path) => texts.has(resolve(path)),
     fromRoot: (path) =>
       contentOf(
         [...texts.keys()]
@@ -88,9 +89,6 @@ function filesNamedIn({ name, text }: ManifestFile): string[] {
   const words = text.replaceAll(/#.*/g, "").split(/[\s"',[\]{}]+/);
   return words.filter((word) => /\.ya?ml$/.test(word)).map((word) => resolve(dirname(name), word));
 }
-
-const isAboutCeph = ({ text }: DocumentText) =>
-  aboutCeph.test(text) || chartKeys.test(text) || /chart\W+rook-ceph-cluster/.test(text);
 
 function mayMatter({ name, isFound }: ManifestFile, part: DocumentText): boolean {
   if (/^kind: CustomResourceDefinition$/m.test(part.text)) return false;

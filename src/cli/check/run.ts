@@ -1,4 +1,5 @@
-import { createTextReader, silentLogger } from "../../kube/index.ts";
+import { createSessionConnector } from "../../ceph/exec/session-connector.ts";
+import { createPodSessions, createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
 import { accessFlags, withKubernetes } from "../connect.ts";
@@ -62,11 +63,16 @@ export async function runCheck(
   const found = await withKubernetes(
     flags,
     { env: io.env, agent: "jackdaw-check" },
-    async ({ kube, credentials }) => {
+    async ({ kube, credentials, clock }) => {
       const reader = createTextReader({
         credentials,
         log: silentLogger,
         userAgent: `jackdaw-check/${version}`,
+      });
+      const connector = createSessionConnector({
+        open: createPodSessions(credentials),
+        kube,
+        clock,
       });
       try {
         // the checks find the operator and all CephClusters themselves
@@ -75,9 +81,10 @@ export async function runCheck(
           reader,
           namespaceOf("--namespace", flags.namespace ?? "rook-ceph"),
           flags.operator ?? "jackdaw",
+          connector,
         );
       } finally {
-        await reader.close();
+        await Promise.all([reader.close(), connector.close()]);
       }
     },
   );

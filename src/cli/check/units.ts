@@ -1,9 +1,10 @@
 import { objectsOfRelease } from "./chart.ts";
-import type { Operator } from "./finding.ts";
+import type { FieldFinding, Operator } from "./finding.ts";
 import { patchesIn } from "./patches.ts";
 import { openTemplate, type Release, releaseOfValues, releasesIn, valuesIn } from "./releases.ts";
 import type { Repository } from "./repository.ts";
-import { partsOf, type Written } from "./written.ts";
+import { isDataOfChart, strayFinder } from "./stray-values.ts";
+import { type Place, partsOf, type Written } from "./written.ts";
 
 /** Objects that are applied together: those of a file, a release or a patch. */
 export interface Unit {
@@ -14,8 +15,11 @@ export interface Unit {
   readonly source?: Written;
 }
 
-/** A text is parsed anew each time, so only its place tells that two values are the same. */
-const keyOf = ({ place }: Written) => JSON.stringify(place);
+/**
+ * A text is parsed anew each time, so only the place tells that two maps are the same. A document
+ * has the place of its first field, so the keys count too.
+ */
+const keyOf = ({ place, children }: Written) => JSON.stringify([place, ...children.keys()]);
 
 /**
  * The objects that a document carries for a chart, a policy or a playbook to apply. A mere
@@ -30,8 +34,14 @@ function objectsInside(document: Written): Written[] {
     );
 }
 
-/** All objects that the files describe, of any kind. */
-export function unitsOf(repository: Repository, operator: Operator): Unit[] {
+/**
+ * All objects that the files describe, of any kind. `strays` are the warnings about values that
+ * describe none, because the chart does not get them.
+ */
+export function unitsOf(
+  repository: Repository,
+  operator: Operator,
+): { readonly units: Unit[]; readonly strays: (FieldFinding & Place)[] } {
   const patches = patchesIn(repository);
   const patchFiles = new Set(patches.map(({ source }) => source));
   const documents = repository.documents
@@ -51,7 +61,16 @@ export function unitsOf(repository: Repository, operator: Operator): Unit[] {
     source,
   });
   const byFile = Map.groupBy(documents, ({ written, form }) => `${form} ${written.place.file}`);
-  return [
+  const strayOf = strayFinder(
+    repository,
+    documents.flatMap(({ releases }) => releases),
+  );
+  const looseIn = (document: Written) =>
+    (isDataOfChart(document.place.file, repository) ? [] : valuesIn(document))
+      .filter((values) => !taken.has(keyOf(values)))
+      .map((values) => ({ values, stray: strayOf({ values, document }) }));
+  const looseByDocument = new Map(documents.map(({ written }) => [written, looseIn(written)]));
+  const units: Unit[] = [
     ...[...byFile.values()].map((some) => ({
       objects: some.map(({ written }) => written),
       form: some[0]?.form ?? "whole",
@@ -65,7 +84,9 @@ export function unitsOf(repository: Repository, operator: Operator): Unit[] {
       }),
     ),
     ...documents.flatMap(({ written, form, releases }) => {
-      const loose = valuesIn(written).filter((values) => !taken.has(keyOf(values)));
+      const loose = (looseByDocument.get(written) ?? []).flatMap(({ values, stray }) =>
+        stray === undefined ? [values] : [],
+      );
       return [...releases, ...loose.map((values) => releaseOfValues(values, repository))].map(
         (each) => {
           // a template may name files of values that are none
@@ -90,4 +111,6 @@ export function unitsOf(repository: Repository, operator: Operator): Unit[] {
         ),
     ]),
   ];
+  const strays = [...looseByDocument.values()].flat().flatMap(({ stray }) => stray ?? []);
+  return { units, strays };
 }

@@ -1,12 +1,14 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
+import { type CephConnector } from "../../ceph/ceph.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { rookVersionOf } from "../../daemons/unsupported-daemons.ts";
 import { leftOverFences } from "../../kinds/ceph-cluster/for-commands.ts";
 import { inputRemarks } from "../../kinds/ceph-cluster/input-remarks.ts";
-import { Deployment, Node, type StoredReader } from "../../kube/index.ts";
+import { Deployment, type KubeReader, Node, type StoredReader } from "../../kube/index.ts";
 import { olderRookOf } from "../../reconcile/cluster/take-over-refusal.ts";
+import { observeHazards } from "../hazards.ts";
 import { newReleaseWarning } from "./new-release.ts";
 import { newerRookWarning } from "./newer-rook.ts";
 
@@ -19,13 +21,23 @@ export async function clusterWarnings(
   {
     namespace: watched,
     operatorNamespace,
-  }: { readonly namespace?: string | undefined; readonly operatorNamespace: string },
+    connector,
+    kube: live,
+  }: {
+    readonly namespace?: string | undefined;
+    readonly operatorNamespace: string;
+    readonly connector?: CephConnector;
+    /** The real cluster, of which the first argument is a copy. */
+    readonly kube?: KubeReader;
+  },
 ): Promise<string[]> {
   const clusters = await kube.list(CephCluster);
   if (clusters.length === 0 && watched !== undefined)
     return [`The plan is only for namespace ${watched}, which has no CephCluster`];
   const warnings: string[] = [];
-  for (const { metadata, spec } of clusters) {
+  const nodes = await kube.list(Node);
+  for (const cluster of clusters) {
+    const { metadata, spec } = cluster;
     const { namespace, name } = metadata;
     const deployments = await kube.list(Deployment, {
       namespace,
@@ -56,7 +68,17 @@ export async function clusterWarnings(
       ...(await inputRemarks(kube, { namespace, spec: withDefaults(spec) }, deployments)),
     ];
     warnings.push(...said.map((each) => `CephCluster ${namespace}/${name}: ${each}`));
+    const sources = {
+      kube,
+      live,
+      connector,
+      operator: "jackdaw",
+      operatorNamespace,
+      nodes,
+    } as const;
+    for (const { title, message, code } of (await observeHazards(sources, cluster)).hazards)
+      warnings.push(`${title.replace(" ", ` ${namespace}/`)}: ${message} [${code}]`);
   }
   const namespaces = new Set(clusters.map(({ metadata }) => metadata.namespace));
-  return [...warnings, ...(await leftOverFences(kube, [...namespaces], await kube.list(Node)))];
+  return [...warnings, ...(await leftOverFences(kube, [...namespaces], nodes))];
 }

@@ -65,7 +65,7 @@ async function reportOn(
       return (scrubbed) => renderStatus(scrubbed(status), plainScreen);
     },
     "check.txt": async (): Promise<Output> => {
-      const checks = await checkCluster(kube, reader, namespace, "jackdaw");
+      const checks = await checkCluster(kube, reader, namespace, "jackdaw", connection.connector);
       return (scrubbed) => explainChecks(scrubbed(checks), plainScreen);
     },
   };

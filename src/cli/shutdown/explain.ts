@@ -79,6 +79,9 @@ export function explainPlan({ clusters, nodes, pods, knowsServices }: Seen, plan
         ]),
     ...explainStaying(plan.users),
     ...explainClaims(clusters),
+    ...clusters.flatMap(({ namespace, hazards }) =>
+      hazards.map(({ message }) => `in namespace ${namespace}, ${message}`),
+    ),
   ];
   return [
     "The shutdown will:",

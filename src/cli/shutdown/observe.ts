@@ -13,6 +13,7 @@ import { hasClusterId, idsOf } from "../../csi/observe/volumes.ts";
 import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { names } from "../../daemons/names.ts";
 import { hasEnded } from "../../daemons/pod/pods.ts";
+import { type Hazard } from "../../hazards/find-hazards.ts";
 import {
   ConfigMap,
   Deployment,
@@ -25,6 +26,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
+import { overrideHazards } from "../../reconcile/cluster/cluster-hazards.ts";
 import { type DeletedClaims, observeDeletedClaims } from "../deletions.ts";
 import { type NfsServer, serverOf, serverOfCeph, serversOnVolumes } from "./nfs-servers.ts";
 import type { Lacks } from "./record.ts";
@@ -64,6 +66,8 @@ export interface SeenCluster extends Home {
   readonly volumes: readonly Stored<PersistentVolume>[];
   /** A node that shuts down ends the Pods that keep these claims. */
   readonly claims: DeletedClaims;
+  /** The hazards of its ceph.conf, which the daemons read when the nodes come back. */
+  readonly hazards: readonly Hazard[];
   /** Those of its CephNFS objects, and the applications that export one of its volumes. */
   readonly nfsServers: readonly NfsServer[];
 }
@@ -124,7 +128,11 @@ export async function observe(tools: Tools): Promise<Seen> {
       nfsServers.some(({ hasAddress }) => hasAddress(serverOf(volume)));
     const volumes = [...new Set([...ofDrivers, ...allVolumes.filter(isOnNfs)])];
     const claims = await observeDeletedClaims(kube, namespace);
-    return { ...home, profiles, volumes, claims, nfsServers, state: await askCeph(tools, home) };
+    const [cluster] = home.clusters;
+    // an account with the rights of an earlier release may not read that ConfigMap
+    const hazards = cluster && (await unlessKubeError(overrideHazards(kube, cluster), "forbidden"));
+    const state = await askCeph(tools, home);
+    return { ...home, profiles, volumes, claims, hazards: hazards ?? [], nfsServers, state };
   });
   return {
     nodes,

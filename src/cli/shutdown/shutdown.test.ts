@@ -72,6 +72,16 @@ async function addBudget({ user, world }: ShutdownScene, name: string, spec: obj
 }
 
 describe("a shutdown and a start", () => {
+  test("warn of a ceph.conf with which no daemon would start again, and go on", async () => {
+    const scene = await shutdownScene();
+    const override = { namespace: "rook-ceph", name: "rook-config-override" };
+    await scene.world.kube.mergePatch(ConfigMap, override, { data: { config: "[global]" } });
+
+    expect(await scene.shutdown()).toBe(0);
+
+    expect(scene.said.join("\n")).toContain("Ceph cannot read ConfigMap rook-config-override");
+  });
+
   test("record first, and remove the record last", async () => {
     const scene = await shutdownScene();
     const patches = nodeNames.map((name) => `patch ${name}`);

@@ -1,6 +1,8 @@
 // Every problem that `jackdaw status` reports by itself. `make manifests` writes
 // docs/reference/problems.md from this table, so its texts are Markdown.
 
+import { hazardRules } from "../../hazards/find-hazards.ts";
+
 /** What the manual says about a problem, in whole sentences. */
 interface Entry {
   readonly meaning: string;
@@ -283,11 +285,18 @@ export const catalog = {
       meaning: "A pool has reached its quota, and Ceph holds its writes.",
       remedy: "Raise `quotas` in the pool's spec, or delete data.",
     },
+    PrimariesMoved: {
+      meaning:
+        "The OSD map has entries in `pg_upmap_primaries`, which Linux ignores. So volumes that a kernel mounts can hang.",
+      remedy:
+        "Turn the read balancer off, and [remove the entries](../hazards.md#features-that-linux-lacks).",
+    },
     RootsOverlap: {
       meaning: "The autoscaler skips pools, because only some pools have a device class.",
       remedy: "Give every pool a device class.",
     },
   },
+  Hazards: hazardRules,
   "CSI drivers": {
     DriverMissing: {
       meaning: "A StorageClass of the cluster names a driver that Kubernetes lacks.",

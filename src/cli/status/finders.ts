@@ -25,6 +25,7 @@ import { deletionProblems } from "./problems/deletions.ts";
 import { drainProblems } from "./problems/drains.ts";
 import { driverProblems } from "./problems/drivers.ts";
 import { fenceProblems, needsReboot } from "./problems/fences.ts";
+import { hazardProblems, movedPrimaryProblems } from "./problems/hazards.ts";
 import { cephCauses } from "./problems/missed-daemons.ts";
 import { missingOsdProblems } from "./problems/missing-osds.ts";
 import {
@@ -236,6 +237,10 @@ export const finders: readonly Finder[] = [
     find: ({ seen }, earlier) => workloadProblems(seen, earlier),
     // it leaves out the objects and nodes that an earlier problem explains
     follows: [...obstacles, "recovery", "stores", "shutdown", "object", "node"],
+  },
+  {
+    name: "hazards",
+    find: ({ seen }) => [...movedPrimaryProblems(seen), ...hazardProblems(seen)],
   },
   {
     name: "failed requests",

@@ -48,6 +48,8 @@ export interface Observed extends Seen {
   readonly ceph: CephAnswer;
   /** Undefined if the user may not read its Deployment. */
   readonly operator: OperatorObjects | undefined;
+  /** The ConfigMap with the user's ceph.conf. */
+  readonly override: Stored<ConfigMap> | undefined;
   /** The ConfigMap of `jackdaw recover`. */
   readonly recovery: Stored<ConfigMap> | undefined;
   /** The ConfigMap of `jackdaw shutdown`. */
@@ -102,6 +104,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const ofMons = { namespace, labels: { app: apps.mon, rook_cluster: namespace } };
   const mons = (await read(look, kube.list(Deployment, ofMons))) ?? [];
   const operatorNamespace = mons[0]?.metadata.labels?.["rook.io/operator-namespace"] ?? namespace;
+  const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
   const [ceph, objects, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all(
     [
@@ -180,6 +183,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     nodes,
     warnings,
     operator,
+    override: await askingOverride,
     recovery,
     shutdown,
     fences: record?.fences ?? [],

@@ -14,6 +14,7 @@ import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-c
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { names } from "../../daemons/names.ts";
+import { acceptAnnotation } from "../../hazards/find-hazards.ts";
 import {
   ConfigMap,
   Deployment,
@@ -218,9 +219,12 @@ const cases: readonly Case[] = [
   {
     fault: "a missing driver",
     plant: async ({ kube }) => {
+      // no driver runs here, so the class names no Secrets
+      const annotations = { [acceptAnnotation]: "ClassLacksParameter" };
       const parameters = { clusterID: namespace, pool: "images" };
       await kube.create(StorageClass, {
         ...bucketClass("block", "Delete"),
+        metadata: { name: "block", annotations },
         provisioner: driver,
         parameters,
       });

@@ -4,6 +4,7 @@ import { sayUnfitNodes } from "../diagnosis/say-misfit.ts";
 import { sayLabel } from "../image/daemon-images.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
 import { doNotReconcileLabel } from "../labels.ts";
+import { names } from "../names.ts";
 import type { Held } from "./hold.ts";
 import type { Progress } from "./roll-out.ts";
 
@@ -18,6 +19,8 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
   switch (reason.type) {
     case "notItsTurn":
       return "daemons that update before it have not finished";
+    case "overrideUnreadable":
+      return `it could not start again, because Ceph cannot read ConfigMap ${names.override}`;
     case "awaits":
       return `${reason.daemon} is not back yet`;
     case "justChanged":

@@ -8,6 +8,8 @@ import type { BehindReason } from "../image/plan-versions.ts";
 export type HoldReason<Own> =
   /** Daemons that update before its type have not finished. */
   | { readonly type: "notItsTurn" }
+  /** Ceph refuses the ceph.conf in rook-config-override. */
+  | { readonly type: "overrideUnreadable" }
   /** Another daemon is not back yet. */
   | { readonly type: "awaits"; readonly daemon: string }
   /**

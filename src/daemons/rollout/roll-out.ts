@@ -18,6 +18,7 @@ import type { Troubled } from "../diagnosis/trouble.ts";
 import { type BuiltImage, imageOfDeployment } from "../image/daemon-images.ts";
 import type { Behind } from "../image/plan-versions.ts";
 import { mapInPortions, mapSomeAtOnce, portionsOf } from "../in-portions.ts";
+import { keyIdOf } from "../key-record.ts";
 import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
 import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
@@ -37,6 +38,8 @@ export interface RolloutWorld {
   readonly pods: readonly Stored<Pod>[];
   /** Daemons that the user excluded from reconciliation. */
   readonly unmanaged: ReadonlySet<string>;
+  /** Ceph refuses the ceph.conf in rook-config-override, so a new Pod could not start. */
+  readonly isOverrideUnreadable?: boolean;
 }
 
 /** The clients through which a roll-out makes its changes. */
@@ -261,7 +264,11 @@ async function takeTurn<Own>(
   if (next === undefined) return result();
   const obstacle = obstacleTo<Own>(decision, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
-  const choice = await choose(decision.candidates, states, blockers, options);
+  const stoppable = stoppableOf(world, managed, decision.candidates);
+  const choice =
+    stoppable.length === 0 && decision.candidates.length > 0
+      ? heldByOverride(next)
+      : await choose(stoppable, states, blockers, options);
   const stop = "held" in choice ? [] : choice.stop;
   // daemons that no other waits for come last, or when the others may need them
   const isDueForLast = "held" in choice ? choice.isRefused : stop.length === 0;
@@ -273,6 +280,28 @@ async function takeTurn<Own>(
   await apply(change);
   return result("held" in choice ? choice.held : undefined, change);
 }
+
+/**
+ * The candidates that may be stopped as far as ceph.conf is concerned. While it is unreadable, a
+ * stopped daemon would not come back. Only one whose Secret has its next key goes on, because the
+ * key with which it runs may become invalid at any time.
+ */
+function stoppableOf(
+  { isOverrideUnreadable }: RolloutWorld,
+  managed: readonly BuiltDaemon[],
+  candidates: readonly string[],
+): readonly string[] {
+  if (isOverrideUnreadable !== true) return candidates;
+  const hasReplacedKey = ({ wanted, found }: BuiltDaemon) =>
+    (keyIdOf(wanted)?.generation ?? 0) > ((found && keyIdOf(found))?.generation ?? 0);
+  const replaced = new Set(managed.filter(hasReplacedKey).map(({ daemon }) => daemon));
+  return candidates.filter((daemon) => replaced.has(daemon));
+}
+
+const heldByOverride = (daemon: string): StopChoice<HoldReason<never>> => ({
+  held: { daemon, why: { type: "overrideUnreadable" } },
+  isRefused: true,
+});
 
 const fitFieldsOf = (
   daemon: string,

@@ -33,11 +33,11 @@ export async function reconcileBlockPool(
   const { object } = world;
   if (!isDone(await run("pool name", () => checkPoolName(world, act)))) return {};
   const { found } = await run("pool", async () => {
-    const { outcome, remarks, ...found } = await ensurePool(
+    const { outcome, remarks, crush, ...found } = await ensurePool(
       poolPassOf(world, act),
       wantedPool(world),
     );
-    return { outcome, remarks, found };
+    return { outcome, remarks, found, hazardFacts: { crush } };
   });
   await run("image metrics", () => rbdStats(world, act));
   if (found?.pool === undefined) return {};

@@ -26,4 +26,4 @@ export {
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";
-export { sayHarm, sayUnsupported } from "./version/explain.ts";
+export { sayUnsupported } from "./version/explain.ts";

@@ -95,7 +95,9 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
       return namespace === undefined ? [] : triggerNamespace(namespace);
     }),
     triggerMapped(ConfigMap, ({ metadata: { namespace, name } }) => {
-      if (name === names.recovery || name === names.shutdown) triggerNamespace(namespace);
+      // the override may belong to Helm, and then has no owner
+      if (name === names.recovery || name === names.shutdown || name === names.override)
+        triggerNamespace(namespace);
       // a node with volumes of several clusters needs the fences of all
       if (name === names.fences) triggerNamespace();
       return [];

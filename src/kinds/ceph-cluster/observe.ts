@@ -19,6 +19,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { cephIdentity } from "../../reconcile/cluster/ceph-identity.ts";
+import { isOverrideUnreadable } from "../../reconcile/cluster/cluster-hazards.ts";
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { actOf } from "../../reconcile/pass/pass.ts";
@@ -84,6 +85,7 @@ export async function observe(
     fencesDeadNodes: deps.fencesDeadNodes,
     fenceDelayMs: deps.fenceDelayMs,
     daemonTypes: deps.daemonTypes,
+    isOverrideUnreadable: mayRead && (await isOverrideUnreadable(deps.kube, cluster)),
   };
   const connection = await connect(deps, seen, (ceph) =>
     guard.ceph(whileDaemonsRun(ceph, deps, seen)),

@@ -11,6 +11,7 @@ import { checkClusterHealth } from "../../reconcile/health/step.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { recheck } from "../../reconcile/pass/outcome.ts";
 import { stepsOf } from "../../reconcile/pass/steps.ts";
+import { checkHazards } from "./check-hazards.ts";
 import { ensureExternalCsi } from "./csi/step.ts";
 import { followMons } from "./external/follow-mons.ts";
 import { ensureExternalMetrics } from "./external/metrics.ts";
@@ -51,6 +52,7 @@ export async function reconcileExternal(
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
   await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
   report({ outcome: done, remarks: ignoredOptions(cluster) });
+  await run("hazards", (world) => checkHazards(world, act));
   await run("health", (world) => checkClusterHealth(world, act));
 
   return { seen: seen(), steps: results(), identity };

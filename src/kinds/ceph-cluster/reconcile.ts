@@ -4,6 +4,7 @@ import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts"
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
+import { checkHazards } from "./check-hazards.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
 import { fenceDeadNodes, keepFences, removeOldTaints } from "./dead-nodes/step.ts";
@@ -23,7 +24,7 @@ import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
 import { areMgrsDone, areMonsDone, areOsdsDone, hasNextKeys, mayCreateOsds } from "./order.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
-import { checkKeyStore, checkPassphrases, checkSelection, ensureOsds } from "./osd/step.ts";
+import { checkKeyStore, checkPassphrases, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
 import type { KeyStatus } from "./pass/key-status.ts";
 import type { EventReason } from "./pass/reasons.ts";
@@ -55,7 +56,7 @@ export interface ClusterFindings {
  */
 export async function reconcileCluster(
   { world: begun, act }: Observed,
-  options: { readonly patienceMs: number; readonly isDeleting: boolean },
+  options: { readonly patienceMs: number },
 ): Promise<ClusterFindings> {
   const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, options);
 
@@ -72,7 +73,8 @@ export async function reconcileCluster(
     ensureKeyrings(world, act, { identity, versions }),
   );
   const keys = { rotation, rotated, keyrings };
-  await run("protection", (world) => protectIdentity(world, act, options));
+  await run("protection", (world) => protectIdentity(world, act));
+  await run("hazards", (world) => checkHazards(world, act, versions?.plan.target?.version));
   await run("osd budgets", (world) => ensureOsdBudgets(world, act));
   // before the steps that may wait for the daemons of a dead node
   await run("node taints", (world) => removeOldTaints(world, act));
@@ -101,7 +103,6 @@ export async function reconcileCluster(
   const mgrsAreDone = areMgrsDone(keys, protocols, mgrs);
 
   report(checkKeyStore(begun));
-  report(checkSelection(begun));
   const { found: risks } = await run("passphrases", (world) => checkPassphrases(world, act));
   const osdInputs = { daemons, mons, mgrsAreDone, isConfigured: mayCreateOsds(config), risks };
   const osds = await run("osds", (world) => ensureOsds(world, act, osdInputs));

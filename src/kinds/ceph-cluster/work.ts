@@ -190,7 +190,6 @@ async function work(
     return stop(blocked("SpecNotSupported", stretchSpecLost));
   const findings = await reconcileCluster(observed, {
     patienceMs: deps.cephPatienceMs,
-    isDeleting,
   });
   const steps = [
     ...unmetSteps,

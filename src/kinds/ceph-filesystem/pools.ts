@@ -83,6 +83,7 @@ export async function ensurePools(
     return {
       ...resultOf(...outcomes),
       remarks: [...found.flatMap(({ remarks }) => remarks), ...beyond],
+      hazardFacts: { crush: found[0]?.crush },
       found: {
         changed:
           used === undefined || more.length > 0

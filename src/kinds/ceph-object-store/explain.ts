@@ -7,7 +7,6 @@ import {
 import { visible } from "../../ceph/quote.ts";
 import { type Command, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../daemons/diagnosis/trouble.ts";
-import { sayLabel } from "../../daemons/image/daemon-images.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
@@ -27,13 +26,6 @@ export type StoreFact =
   | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
   | { readonly type: "rootInactive"; readonly zone: string }
   | { readonly type: "endingGateways" }
-  /** The RGWs' version, as a label, has a fault that the version `instead` mends. */
-  | {
-      readonly type: "refusesUploads";
-      readonly label: string;
-      readonly instead: string;
-      readonly source: string;
-    }
   | CertificateEnds;
 
 /**
@@ -81,8 +73,6 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return "spec.gateway.readAffinity has no effect before Ceph 20";
     case "noAdminApi":
       return "the operator cannot manage users and claims, because spec.protocols.enableAPIs lacks admin";
-    case "refusesUploads":
-      return `the RGWs of Ceph ${sayLabel(fact.label)} refuse uploads that do not sign their Content-Type, such as those of restic (${fact.source}); update to ${fact.instead} or later`;
     case "endingGateways":
       return `Removing the RGWs of ${name}`;
     case "certificateEnds":

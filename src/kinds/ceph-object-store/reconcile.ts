@@ -8,7 +8,6 @@ import {
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
-import { mendOfUploads } from "../../ceph/known-faults.ts";
 import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
 import { type Deployment, Node, Service } from "../../kube/index.ts";
@@ -259,8 +258,6 @@ function checkAnswers(
     facts.push({ type: "noCertificate" });
   if (readAffinity !== undefined && image !== undefined && image.version.major < 20)
     facts.push({ type: "noReadAffinity" });
-  const mend = image && mendOfUploads(image.version);
-  if (image && mend) facts.push({ type: "refusesUploads", label: image.label, ...mend });
   if ((instances ?? 0) < 0) facts.push({ type: "negativeInstances" });
   const ownPools = (["metadataPool", "dataPool"] as const).filter(
     (field) => givenPool(object.spec[field]) !== undefined,
@@ -271,5 +268,6 @@ function checkAnswers(
   return {
     outcome: admin !== undefined && "error" in admin ? doneFor(recheck.repair) : done,
     remarks: facts.map((fact) => explainStore(object, fact)),
+    hazardFacts: { cephVersion: image?.version },
   };
 }

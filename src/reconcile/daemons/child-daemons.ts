@@ -24,6 +24,7 @@ import {
   specVersionOf,
 } from "../../kube/index.ts";
 import { cephIdentity } from "../cluster/ceph-identity.ts";
+import { isOverrideUnreadable } from "../cluster/cluster-hazards.ts";
 import type { WantedDaemons } from "../dependencies.ts";
 import { type ReadKind } from "../kind-definition.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
@@ -78,6 +79,8 @@ export interface DaemonsSeen extends LaterImages {
   readonly own: readonly Stored<Deployment>[];
   /** Ids of those with the do-not-reconcile label. */
   readonly unmanaged: ReadonlySet<string>;
+  /** While true, no daemon that runs is restarted, and none gets a new key. */
+  readonly isOverrideUnreadable: boolean;
   /**
    * Whether the objects that decide about the daemons' image are unchanged on the API server: the
    * CephCluster, the object and the Deployments. A cache may be behind, and daemons of two Ceph
@@ -141,6 +144,7 @@ export async function observeDaemons<T extends KubeObject>(
         each.metadata.labels?.[doNotReconcileLabel] === undefined ? [] : (find(each)?.id ?? []),
       ),
     ),
+    isOverrideUnreadable: await isOverrideUnreadable(kube, cluster),
     isAsSeen: () => (compared ??= compare()),
   };
 }

@@ -197,7 +197,8 @@ async function ensureKeys<T extends KubeObject>(
     rotation: seen.rotation,
     inStatus: keyStatusOf(object),
     deployments,
-    isTurn: async () => target !== undefined && (await restartsFirst()) === undefined,
+    isTurn: async () =>
+      target !== undefined && !seen.isOverrideUnreadable && (await restartsFirst()) === undefined,
   };
   const found = new Map<string, CurrentKey | undefined>();
   const rejected = await Promise.all(

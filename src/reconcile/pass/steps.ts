@@ -3,6 +3,7 @@ import { isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
+import { type HazardFacts } from "../../hazards/hazard.ts";
 import { missingRight, requestedDelayMs } from "../../kube/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
@@ -35,6 +36,8 @@ export interface StepResult<T = never, R extends string = string, Own extends st
    * reported whether or not the object is Ready.
    */
   readonly warnings?: readonly string[];
+  /** What the step has seen anyway, and what the hazards of its object depend on. */
+  readonly hazardFacts?: Pick<HazardFacts, "cephVersion" | "crush">;
 }
 
 type Answer<T, Own extends string> = StepOutcome<string> | StepResult<T, string, Own>;

@@ -283,6 +283,15 @@ function ruleCalled(call: SimCall, name: string, type: 1 | 3): number {
 function codedRule(call: SimCall, name: string, profile: Readonly<Record<string, string>>): number {
   const found = call.state.crushRules.find(({ rule_name }) => rule_name === name);
   if (found !== undefined) return found.rule_id;
+  // Ceph 19 and later need an MSR rule for this, and no command here raises the clients' release
+  const needsMsr =
+    Number(profile["crush-osds-per-failure-domain"]) > 1 && Number.parseInt(call.version, 10) >= 19;
+  if (needsMsr)
+    throw refuse(
+      call,
+      "EINVAL",
+      "new crush map requires client version squid but require_min_compat_client is luminous",
+    );
   const {
     "crush-root": root = "default",
     "crush-failure-domain": failureDomain = "host",

@@ -147,12 +147,15 @@ function flagsOf({ command = [], args = [] }: Container): [name: string, value: 
  * can. Only the syntax matters: programs ignore unknown options, and options with invalid values.
  */
 export function confError(conf: string): string | undefined {
-  for (const [index, line] of conf.split("\n").entries()) {
+  const lines = conf.split("\n");
+  for (const [index, line] of lines.entries()) {
     const text = line.replace(/[#;].*/, "").trim();
     const why = (expected: string, position: number) =>
       `global_init: error reading config file. parse error: expected '${expected}' in line ${index + 1} at position ${position}`;
     if (text.startsWith("[") && !text.endsWith("]")) return why('"]"', line.length + 1);
     if (text !== "" && !text.startsWith("[") && !text.includes("=")) return why("<eoi>", 1);
+    const isLast = index === lines.length - 1;
+    if (isLast && text !== "") return why("<empty_line>", line.length + 1);
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { makeCephxKey } from "../../../src/ceph/cephx-key.ts";
 import monScript from "../../../src/kinds/ceph-cluster/mon/pod/mon.sh";
 import { storedValues } from "../../contract/stored-values.ts";
+import { readableConfs, unreadableConfs } from "../../support/conf-samples.ts";
 import { run } from "../support/run.ts";
 import { top } from "../support/test-cluster.ts";
 
@@ -17,6 +18,17 @@ def show(name, value, _):
     ask(prefix="config set", who="client.forms", name=name, value=value)
     return [name, value] + [option["value"] for option in json.loads(ask(prefix="config dump")) if option["name"] == name]
 print(json.dumps([show(*row) for row in json.loads(sys.argv[1])]))
+`;
+
+/** Prints for each text whether Ceph reads it as a ceph.conf. */
+const readConfs = `
+import json, subprocess, sys
+def is_readable(text):
+    with open("/tmp/sample.conf", "w", newline="", encoding="utf-8") as file:
+        file.write(text)
+    command = ["ceph-conf", "-c", "/tmp/sample.conf", "--show-config-value", "debug_ms"]
+    return subprocess.run(command, capture_output=True).returncode == 0
+print(json.dumps([is_readable(text) for text in json.loads(sys.argv[1])]))
 `;
 
 const fsid = "11111111-2222-3333-4444-555555555555";
@@ -43,6 +55,14 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
     expect(
       JSON.parse(await beside("python3", "-c", showValues, JSON.stringify(storedValues))),
     ).toEqual(storedValues);
+  });
+
+  test("refuses the texts of a ceph.conf in which the operator finds a mistake, and reads the others", async () => {
+    const texts = [...readableConfs, ...unreadableConfs.map(([text]) => text)];
+
+    expect(JSON.parse(await beside("python3", "-c", readConfs, JSON.stringify(texts)))).toEqual(
+      texts.map((text) => readableConfs.includes(text)),
+    );
   });
 
   test("lets the admin of a new cluster in with an aes key", async () => {

@@ -1,6 +1,7 @@
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Status, ToldProblem } from "../../../src/cli/status/decide.ts";
+import { acceptAnnotation } from "../../../src/hazards/find-hazards.ts";
 import type { Pod } from "../../../src/kube/kinds.ts";
 import { makeCertificate } from "../../../src/simkube/http/certificate.ts";
 import {
@@ -277,7 +278,8 @@ describe("jackdaw status names the cause first, and its remedy ends the problem:
     const storageClass = {
       apiVersion: "storage.k8s.io/v1",
       kind: "StorageClass",
-      metadata: { name: "block" },
+      // no driver runs here, so the class names no Secrets
+      metadata: { name: "block", annotations: { [acceptAnnotation]: "ClassLacksParameter" } },
       provisioner: driver,
       parameters,
     };

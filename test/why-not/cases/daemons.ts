@@ -71,7 +71,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a syntax error in the user's ceph.conf",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; it will be replaced at <time> unless it comes back; warning: Ceph cannot read ConfigMap rook-config-override, so no daemon can start again: line <line> of its key config is neither a [section] nor of the form name = value; correct or remove it [OverrideUnreadable]",
     plant: (world) => {
       const write = (config: string) =>
         changeObject(world, ConfigMap, "rook-config-override", (map) => ({
@@ -80,7 +80,7 @@ export const daemonCases: readonly WhyNotCase[] = [
         }));
       write("[global\nmon_lease = 10");
       for (const pod of podsOf(world, monB)) world.user.remove(Pod, pod);
-      return () => write("[global]\nmon_lease = 10");
+      return () => write("[global]\nmon_lease = 10\n");
     },
     values: { mon: "b", line: "1", position: "8" },
   },

@@ -1,6 +1,8 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { type CrushMap, crushDump } from "../../../ceph/commands/crush.ts";
+import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { type Deployment, missingRight, type Stored } from "../../../kube/index.ts";
 import { cephIdentity } from "../../../reconcile/cluster/ceph-identity.ts";
 import { type HealthFacts, observeHealth } from "../../../reconcile/health/observe.ts";
@@ -13,7 +15,12 @@ import { observeUnscaled } from "../problems/crush-misfits.ts";
  * mons, or if the user lacks a right.
  */
 export type CephAnswer =
-  | { readonly type: "answered"; readonly health: HealthFacts; readonly checks: CheckFacts }
+  | {
+      readonly type: "answered";
+      readonly health: HealthFacts;
+      readonly checks: CheckFacts;
+      readonly crush?: CrushMap | undefined;
+    }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
 
@@ -49,11 +56,13 @@ export async function askCeph(
     };
     try {
       const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
-      const [checks, unscaled] = await Promise.all([
+      const askingCrush = orUndefined(crushDump(ceph));
+      const [checks, crush, unscaled] = await Promise.all([
         observeChecks(look, ceph, health),
-        observeUnscaled(ceph, health),
+        askingCrush,
+        askingCrush.then((map) => observeUnscaled(ceph, health, map)),
       ]);
-      return { type: "answered", health, checks: { ...checks, unscaled } };
+      return { type: "answered", health, checks: { ...checks, unscaled }, crush };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;

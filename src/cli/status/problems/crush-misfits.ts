@@ -2,7 +2,7 @@
 // Ready, and some have no object at all.
 
 import type { Ceph } from "../../../ceph/ceph.ts";
-import { type CrushMap, crushDump } from "../../../ceph/commands/crush.ts";
+import { type CrushMap } from "../../../ceph/commands/crush.ts";
 import { autoscaledPools, type PoolDetail, poolDetails } from "../../../ceph/commands/pool.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { visible } from "../../../ceph/quote.ts";
@@ -79,8 +79,9 @@ export function misfitOf(
 export async function observeUnscaled(
   ceph: Ceph,
   { status, osdMap }: HealthFacts,
+  crush: CrushMap | undefined,
 ): Promise<string[]> {
-  const crush = status.mgrmap.available ? await orUndefined(crushDump(ceph)) : undefined;
+  if (!status.mgrmap.available) return [];
   if (!crush?.rules.some(({ steps }) => steps.some(({ item_name }) => item_name?.includes("~"))))
     return [];
   const pools = osdMap?.pools ?? (await orUndefined(poolDetails(ceph))) ?? [];

@@ -4,6 +4,7 @@ import type { CephObjectStore } from "../../../api/ceph-object-store/ceph-object
 import { ObjectBucketClaim } from "../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { advise } from "../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
+import { sayHazard } from "../../../hazards/find-hazards.ts";
 import { explainFault, formatFault } from "../../../reconcile/health/explain.ts";
 import { healthReasons } from "../../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../../reconcile/health/spare-daemons.ts";
@@ -20,6 +21,7 @@ import { unseen } from "../rook/status.ts";
 import { daemonTopic, type Topic } from "../topics.ts";
 import { faultsOf } from "./ceph-faults.ts";
 import { claimsOfObject } from "./claims.ts";
+import { hazardsOf } from "./hazards.ts";
 import { remedyOf } from "./object-remedies.ts";
 import type { ObjectState } from "./object-states.ts";
 
@@ -212,8 +214,13 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   );
   const isNew = (warning: string) =>
     !warning.startsWith(servedWithout) && !remedies.some((remedy) => warning.endsWith(remedy));
+  // the command reports hazards itself, with their codes
+  const ofHazards = hazardsOf(seen).map(
+    (hazard) => `${hazard.level === "warning" ? warningMark : "; "}${sayHazard(hazard)}`,
+  );
   const told = states.flatMap(({ title, definition, object, isReady, message }) => {
-    const [verdict = "", ...warnings] = message.split(warningMark);
+    const rest = ofHazards.reduce((text, said) => text.replace(said, ""), message);
+    const [verdict = "", ...warnings] = rest.split(warningMark);
     const done = `${definition.traits.done(object).message}; `;
     const remarks = isReady && verdict.startsWith(done) ? [verdict.slice(done.length)] : [];
     return [

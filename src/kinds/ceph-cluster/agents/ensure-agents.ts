@@ -158,7 +158,9 @@ async function applyAgents(
     (place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name),
   );
   const first = running.length === 0 ? undefined : await act.restarts();
-  const due = first === undefined ? running : [];
+  // a crash collector or an exporter reads ceph.conf, too, and could not start again
+  const mayRestart = first === undefined && world.isOverrideUnreadable !== true;
+  const due = mayRestart ? running : [];
   const kept = await blockedRestarts(
     world,
     act,
@@ -186,7 +188,7 @@ async function applyAgents(
       restarted.add(hostname);
   };
   await mapSomeAtOnce(
-    places.filter((place) => first === undefined || !running.includes(place)),
+    places.filter((place) => mayRestart || !running.includes(place)),
     apply,
   );
   return { first, refusals, kept, restarted };

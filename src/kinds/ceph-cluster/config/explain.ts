@@ -1,6 +1,5 @@
 import { isQuotable, withoutValue } from "../../../ceph/quote.ts";
 import { insecureReclaim, oldClientsCheck } from "./default-options.ts";
-import { mclockSwitch } from "./overridden-by-mclock.ts";
 import type { WantedOption } from "./wanted-options.ts";
 
 /** A requested option that Ceph does not have. */
@@ -30,15 +29,6 @@ export function explainConfig(problems: readonly ConfigProblem[]): string {
     ...missing,
     ...(refused.length === 0 ? [] : [`Ceph refuses values of cephConfig: ${refused.join("; ")}`]),
   ].join("; ");
-}
-
-/** The remark about options that the OSDs' scheduler overrides; empty without such options. */
-export function sayOverridden(options: readonly WantedOption[]): string[] {
-  if (options.length === 0) return [];
-  const names = [...new Set(options.map(({ name }) => name))].join(", ");
-  return [
-    `${names} ${names.includes(",") ? "have" : "has"} no effect, because Ceph's scheduler mClock chooses the value; to set it, also set ${mclockSwitch} to true in cephConfig.osd`,
-  ];
 }
 
 /** The remark while old clients keep the operator from forbidding the insecure reclaim. */

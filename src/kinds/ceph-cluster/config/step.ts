@@ -1,3 +1,4 @@
+import { overriddenByMclock } from "../../../api/ceph-cluster/overridden-by-mclock.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
@@ -22,9 +23,8 @@ import { sayLeftovers } from "../pass/say-leftovers.ts";
 import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { defaultOptions } from "./default-options.ts";
-import { type ConfigProblem, explainConfig, sayOldClients, sayOverridden } from "./explain.ts";
+import { type ConfigProblem, explainConfig, sayOldClients } from "./explain.ts";
 import { keptOptions, leftOver } from "./leftovers.ts";
-import { overriddenByMclock } from "./overridden-by-mclock.ts";
 import { secretOptions } from "./secret-options.ts";
 import { type WantedOption, wantedOptions } from "./wanted-options.ts";
 
@@ -79,7 +79,6 @@ export async function ensureConfig(
     outcome: now.length < missing.length ? notYet : done,
     remarks: [
       ...(defaults.awaitsOldClients ? [sayOldClients()] : []),
-      ...sayOverridden(overridden),
       ...sayLeftovers(keptOptions(requested, current)),
     ],
   };

@@ -1,6 +1,7 @@
 import { describe, expect, jest, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../../../../test/support/csi-drivers.ts";
+import { secretsOf } from "../../../../test/support/status-scene.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
@@ -54,7 +55,12 @@ describe("a StorageClass without a driver", () => {
       kind: StorageClass.kind,
       metadata: { name },
       provisioner,
-      parameters: { clusterID },
+      parameters: {
+        clusterID,
+        pool: "a",
+        fsName: "a",
+        ...secretsOf(provisioner === cephfs ? "cephfs" : "rbd"),
+      },
     });
 
   test("is a remark of its cluster, which stays Ready, until a node has that driver", async () => {

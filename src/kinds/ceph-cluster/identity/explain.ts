@@ -9,12 +9,7 @@ export type IdentityFact =
   /** Another client has just created its Secret. */
   | "madeByOthers"
   /** Its Secret was deleted, and only its finalizer keeps it. */
-  | "onlyHeld"
-  /**
-   * The user has confirmed that deletion destroys all data, and the cluster is not being deleted
-   * yet.
-   */
-  | "endIsConfirmed";
+  | "onlyHeld";
 
 /** Renders a fact as a sentence. */
 export function explainIdentity(fact: IdentityFact): string {
@@ -27,7 +22,5 @@ export function explainIdentity(fact: IdentityFact): string {
       return `Secret ${names.identity} was just created by another client`;
     case "onlyHeld":
       return `Secret ${names.identity}, the cluster's identity, is being deleted and only finalizer ${disasterProtection} keeps it: back it up, remove the finalizer, and re-create it unchanged`;
-    case "endIsConfirmed":
-      return "cleanupPolicy.confirmation is set: deleting this CephCluster destroys all its data";
   }
 }

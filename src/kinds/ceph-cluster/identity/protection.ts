@@ -26,15 +26,10 @@ import { explainIdentity } from "./explain.ts";
  * them the annotations for backup tools. The list of mons can be re-created: once a user has
  * deleted it, the operator replaces it, because a deletion cannot be undone.
  */
-export async function protectIdentity(
-  world: World,
-  act: Act,
-  { isDeleting }: { isDeleting: boolean },
-): Promise<StepResult<never>> {
+export async function protectIdentity(world: World, act: Act): Promise<StepResult<never>> {
   const remarks: string[] = [];
   const { kube } = act;
-  const { namespace, spec } = world.context;
-  if (spec.cleanupPolicy.confirmed && !isDeleting) remarks.push(explainIdentity("endIsConfirmed"));
+  const { namespace } = world.context;
   const identity = await kube.get(Secret, { namespace, name: names.identity });
   const rejected: Troubled[] = [];
   if (identity?.metadata.deletionTimestamp !== undefined) remarks.push(explainIdentity("onlyHeld"));

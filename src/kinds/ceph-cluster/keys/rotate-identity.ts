@@ -24,7 +24,13 @@ export async function rotateIdentity(
 ): Promise<StepResult<ClusterIdentity>> {
   if (identity === undefined || rotation === undefined || world.ceph === undefined)
     return { outcome: done, found: identity };
-  const cached = tasksOf(world, identity, rotation);
+  // The mons must restart with a new key, and could not start with an unreadable ceph.conf.
+  // A rotation that has already replaced their key in Ceph goes on.
+  const mayRotate =
+    world.isOverrideUnreadable !== true ||
+    (await replacedMonKey(act, identity, rotation)) !== undefined;
+  const due = mayRotate ? rotation : undefined;
+  const cached = tasksOf(world, identity, due);
   const isDone = !cached.isAdminDue && !cached.isMonDue && !cached.hasRooks;
   if (isDone && (await replacedMonKey(act, identity, rotation)) === undefined)
     return { outcome: done, found: identity };
@@ -34,7 +40,7 @@ export async function rotateIdentity(
   const present = secret && identityOf(secret);
   if (secret === undefined || present === undefined)
     throw new Error(explainRotation({ type: "identityGone" }));
-  const { records, isAdminDue, isMonDue } = tasksOf(world, present, rotation);
+  const { records, isAdminDue, isMonDue } = tasksOf(world, present, due);
   const { quorum_names: quorum, monmap } = world.ceph.status;
   // a mon that misses the change cannot join the others
   const isMonHeld = isMonDue && quorum.length < monmap.num_mons;
@@ -62,7 +68,7 @@ export async function rotateIdentity(
   };
 }
 
-function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotation) {
+function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotation | undefined) {
   const adminRecord = recordOrRooks(identity.adminRecord, cluster.status?.cephx?.admin);
   const monRecord = recordOrRooks(identity.monRecord, cluster.status?.cephx?.mon);
   return {

@@ -39,6 +39,7 @@ export function turnsOf(
   { monRecord }: ClusterIdentity,
   { rotation, image }: Versions,
 ): { mgrs: boolean; agents: boolean } {
+  if (world.isOverrideUnreadable === true) return { mgrs: false, agents: false };
   const have = (app: string, hasKey: (each: Deployment) => boolean) =>
     managedOf(world, app).every(
       (each) => imageOfDeployment(each)?.image === image?.image && hasKey(each),

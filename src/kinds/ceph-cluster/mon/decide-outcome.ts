@@ -19,7 +19,6 @@ import {
   quorumIsChanging,
   sayAdopted,
   sayEnded,
-  sayEven,
   sayJoining,
   sayMajorityLost,
   sayMakesWay,
@@ -56,13 +55,7 @@ export function resultOfMons(findings: MonFindings): StepResult<never> {
         : blocked("NotEnoughNodes", stranded);
   const outcome = withRejections(own, "StartingMons", rejected);
   if (outcome.state !== "done") return { outcome };
-  const { count } = world.context.spec.mon;
-  const even = count % 2 === 0 ? [sayEven(count)] : [];
-  return {
-    outcome,
-    notes: even.map((message) => ({ type: "Warning", reason: "EvenMonCount", message })),
-    remarks: [...(stranded === undefined ? [] : [stranded]), ...even],
-  };
+  return { outcome, remarks: stranded === undefined ? [] : [stranded] };
 }
 
 function outcomeOfDecision(findings: MonFindings): Outcome {

@@ -222,11 +222,6 @@ export function sayEnded(world: World, ended: readonly MonView[]): string {
   return `Starting mons: ${ended.map((mon) => `${nameMon(mon)} ${endOf(world, mon)}`).join("; ")}`;
 }
 
-/** The warning about an even number of mons. */
-export function sayEven(count: number): string {
-  return `mon.count is ${count}: ${count} mons tolerate no more failures than ${count - 1}; use an odd number`;
-}
-
 /** `mon b on node2` */
 export function nameMon(
   mon: { readonly id: string; readonly hostname?: string | undefined } | undefined,

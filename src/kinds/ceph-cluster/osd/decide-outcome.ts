@@ -1,3 +1,4 @@
+import { selectionOf, selectsAnything } from "../../../api/ceph-cluster/device-selection.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import { judgeCopies } from "../../../ceph/pg-copies.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -15,7 +16,6 @@ import {
   unsure,
   waiting,
 } from "../pass/outcome.ts";
-import { selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import {
   sayDevicesRefused,
   sayMissed,

@@ -1,3 +1,8 @@
+import {
+  type DeviceSelection,
+  selectionOf,
+  selectsAnything,
+} from "../../../api/ceph-cluster/device-selection.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeRefusal } from "../../../daemons/diagnosis/node-refusal.ts";
 import { sayTime, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
@@ -7,10 +12,8 @@ import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
-import { type DeviceSelection, selectionOf, selectsAnything } from "../storage/storage-nodes.ts";
 import { explainRefusal, explainRefusalOfClaim } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
-import type { OverriddenField } from "./devices/overridden-selection.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
 import { abandonAnnotation, type StoreSearch } from "./devices/store-search.ts";
 import { storeSearchName } from "./devices/store-search-job.ts";
@@ -83,29 +86,6 @@ export function sayNotUsed(refused: readonly RefusedDevice[]): string[] {
   return [
     `not used: ${some}${refused.length > 3 ? ` and ${refused.length - 3} more, see the events` : ""}`,
   ];
-}
-
-/** The remark about fields that select no devices because of others; empty without such fields. */
-export function sayOverridden(overridden: readonly OverriddenField[]): string[] {
-  const groups = [...Map.groupBy(overridden, ({ by }) => by)];
-  const said = groups
-    .slice(0, 3)
-    .map(([by, group]) => `${by} overrides ${sayObjects(group.map(({ field }) => field))}`);
-  return said.length === 0
-    ? []
-    : [
-        `selection of devices: ${said.join(", ")}${groups.length > 3 ? `, and ${groups.length - 3} more` : ""}`,
-      ];
-}
-
-/** The same as an event. */
-export function tellOverridden(overridden: readonly OverriddenField[]): ClusterEvent[] {
-  const help = "remove the fields that you do not mean";
-  return sayOverridden(overridden).map((remark) => ({
-    type: "Warning",
-    reason: "SelectionOverridden",
-    message: `In the ${remark}; ${help}`,
-  }));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { selectsAnything } from "../../../api/ceph-cluster/device-selection.ts";
 import { hasHadOsd, type OsdMap, osdDump, osdTree } from "../../../ceph/commands/osd.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
@@ -5,7 +6,7 @@ import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
-import { type StorageNode, selectsAnything } from "../storage/storage-nodes.ts";
+import { type StorageNode } from "../storage/storage-nodes.ts";
 import { type ClaimFindings, type ClaimLook, ensureClaims } from "./claims/step.ts";
 import { classOf, isDevice } from "./crush/requested-class.ts";
 import type { Findings } from "./devices/findings.ts";

@@ -18,7 +18,6 @@ import { ensureRotations } from "./claims/rotation.ts";
 import { locateOsds } from "./crush/locate-osds.ts";
 import { overweightOsds, placePortableHosts } from "./crush/misplaced.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
-import { overriddenFields } from "./devices/overridden-selection.ts";
 import { remarksOf } from "./devices/prepare.ts";
 import { explainOut, explainPlaces, explainRisks, explainSets, sayKeyStore } from "./explain.ts";
 import {
@@ -28,8 +27,6 @@ import {
   sayKept,
   sayLooksRejected,
   sayNotUsed,
-  sayOverridden,
-  tellOverridden,
   tellRefused,
 } from "./explain-devices.ts";
 import { foundOsds, inspectStorage } from "./inspect.ts";
@@ -248,23 +245,6 @@ export function checkKeyStore({ context: { spec } }: World): StepResult<never> {
       keyStore.type === "unusable" && isNeeded
         ? blocked("StorageNotSupported", sayKeyStore(keyStore.problems))
         : done,
-  };
-}
-
-/**
- * Reports fields of the spec that select no devices: with an event as soon as the spec is new,
- * which is before a Job takes a disk.
- */
-export function checkSelection({
-  cluster: { metadata, status },
-  context,
-}: World): StepResult<never> {
-  const overridden = overriddenFields(context.spec.storage);
-  const isNew = status?.observedGeneration !== metadata.generation;
-  return {
-    outcome: done,
-    remarks: sayOverridden(overridden),
-    notes: isNew ? tellOverridden(overridden) : [],
   };
 }
 

@@ -52,7 +52,7 @@ interface Found {
  * its daemons.
  */
 export async function readDaemonInputs(
-  { context, deployments }: World,
+  { context, deployments, isOverrideUnreadable }: World,
   { kube }: Act,
   { identity, versions, keyrings = [] }: Found,
 ): Promise<StepResult<DaemonInputs>> {
@@ -70,7 +70,8 @@ export async function readDaemonInputs(
     },
     image: versions.image,
     plan: versions.plan,
-    rotation: versions.rotation,
+    // an OSD gets its next key together with any change of its Deployment
+    rotation: isOverrideUnreadable === true ? undefined : versions.rotation,
   };
   return { outcome: done, found };
 }

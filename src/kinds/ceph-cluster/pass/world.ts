@@ -31,6 +31,10 @@ export interface World extends CommonWorld<CephCluster> {
   readonly fencesDeadNodes?: boolean | undefined;
   /** A setting of the operator: milliseconds for which a silent node is not fenced; 0 if absent. */
   readonly fenceDelayMs?: number | undefined;
+  /**
+   * While true, the operator restarts no daemon that runs, and begins no rotation of their keys.
+   */
+  readonly isOverrideUnreadable?: boolean;
   /** Those of all kinds. */
   readonly daemonTypes: readonly DaemonType[];
 }

@@ -3,10 +3,10 @@ import {
   compareCephVersions,
   formatCephVersion,
 } from "../../../ceph/ceph-version.ts";
-import type { KnownFault } from "../../../ceph/known-faults.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
+import { sayFault } from "../../../hazards/version-rules.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
 import { plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
@@ -130,36 +130,6 @@ export function explainVersionRefusal(
         message: `The update to Ceph ${sayLabel(wanted.label)} cannot start while Ceph's health is HEALTH_ERR (${refusal.errors.join("; ")}); fix these errors, or set skipUpgradeChecks`,
       };
   }
-}
-
-const faultWords: Readonly<Record<KnownFault["type"], string>> = {
-  armCrash: "whose OSDs crash on arm64 when they start",
-  blueStoreRegression: "whose BlueStore has a critical regression",
-  elasticSharedBlobs:
-    "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
-  readAffinity: "which corrupts data with read affinity",
-  ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
-  lacksKeyType: "which lacks the cephx key type aes256k",
-};
-
-const precautions: Readonly<Partial<Record<KnownFault["type"], string>>> = {
-  elasticSharedBlobs: ", which the operator turns off by default",
-  readAffinity: ", so the operator keeps that off",
-};
-
-/** What a fault does under any operator, as a clause after the version. */
-export const sayHarm = ({ type, source }: KnownFault, precaution = ""): string =>
-  `${faultWords[type]}${precaution} (${source})`;
-
-const sayFault = (fault: KnownFault): string => sayHarm(fault, precautions[fault.type]);
-
-/** The remark about the known faults of the cluster's version; empty without such faults. */
-export function sayFaults({ label }: CephImage, faults: readonly KnownFault[]): string[] {
-  const [first] = faults;
-  if (first === undefined) return [];
-  return [
-    `the cluster runs Ceph ${sayLabel(label)}, ${faults.map(sayFault).join(", and ")}; update to ${first.instead} or later`,
-  ];
 }
 
 /**

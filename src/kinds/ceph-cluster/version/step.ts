@@ -7,7 +7,6 @@ import {
 } from "../../../ceph/ceph-version.ts";
 import { fsDump, withoutMds } from "../../../ceph/commands/fs.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
-import { faultsOf } from "../../../ceph/known-faults.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { daemonImages } from "../../../daemons/image/daemon-images.ts";
 import { lastingTypes } from "../../../daemons/image/lasting-types.ts";
@@ -31,7 +30,6 @@ import { isNewRelease, otherVersions, refusalOf } from "./decide.ts";
 import {
   explainVersionRefusal,
   sayDetecting,
-  sayFaults,
   sayGoingOn,
   sayOtherVersions,
   sayUnchecked,
@@ -64,13 +62,7 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
     daemons,
     lasting: lastingTypes(updatedTypes, world),
   };
-  const architectures = world.nodes.flatMap(
-    ({ metadata }) => metadata.labels?.["kubernetes.io/arch"] ?? [],
-  );
-  const remarks = [
-    ...(target === undefined ? [] : sayFaults(target, faultsOf(target.version, architectures))),
-    ...sayOtherVersions(target, otherVersions(plan, world.ceph?.versions)),
-  ];
+  const remarks = sayOtherVersions(target, otherVersions(plan, world.ceph?.versions));
   const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
   if (found !== undefined && refusal === undefined)
     return { outcome, found: { plan, image: found, rotation }, remarks };

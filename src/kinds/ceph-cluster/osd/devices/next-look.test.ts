@@ -1,9 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { stored } from "../../../../../test/support/stored.ts";
+import type { DeviceSelection } from "../../../../api/ceph-cluster/device-selection.ts";
 import type { Stored } from "../../../../kube/index.ts";
 import type { Job, Node } from "../../../../kube/kinds.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import type { DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isLookDue, looksAtATime } from "./next-look.ts";
 
 const hour = 3_600_000;

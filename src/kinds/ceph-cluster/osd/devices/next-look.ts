@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
+import { type DeviceSelection } from "../../../../api/ceph-cluster/device-selection.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { Job, Node, Stored } from "../../../../kube/index.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
-import { type DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isDevice } from "../crush/requested-class.ts";
 import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import type { DeviceRefusal } from "./device-refusal.ts";

@@ -1,3 +1,4 @@
+import type { DeviceSelection } from "../../../../api/ceph-cluster/device-selection.ts";
 import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
@@ -8,7 +9,6 @@ import { expandReferences, type Job, type Named } from "../../../../kube/index.t
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import { apps } from "../../pass/names.ts";
 import { placementOf } from "../../pods/placement.ts";
-import type { DeviceSelection } from "../../storage/storage-nodes.ts";
 import { devicePodTemplate, lvmLocks, prepareDeadlineSeconds } from "../device-pod.ts";
 import { askedOf } from "./findings.ts";
 

@@ -1,3 +1,4 @@
+import { selectsAnything } from "../../../../api/ceph-cluster/device-selection.ts";
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
@@ -29,7 +30,7 @@ import type { World } from "../../pass/world.ts";
 import { claimJobFields, prepareFields } from "../../pods/daemon-types.ts";
 import { claimLabels } from "../../storage/osd-claims.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
-import { type StorageNode, selectsAnything } from "../../storage/storage-nodes.ts";
+import { type StorageNode } from "../../storage/storage-nodes.ts";
 import { explainOsdExit } from "../explain-exit.ts";
 import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import { sayLookFailed } from "./device-refusal.ts";

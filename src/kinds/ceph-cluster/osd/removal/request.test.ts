@@ -1,7 +1,7 @@
 import { expect, test } from "@jest/globals";
+import type { DeviceSelection } from "../../../../api/ceph-cluster/device-selection.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import type { DeviceSelection } from "../../storage/storage-nodes.ts";
 import { isToMigrate, layoutsOfDisk } from "./request.ts";
 
 interface Scene {

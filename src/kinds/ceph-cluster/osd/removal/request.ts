@@ -1,10 +1,13 @@
+import {
+  type DeviceSelection,
+  selectsAnything,
+} from "../../../../api/ceph-cluster/device-selection.ts";
 import type { OsdLayout } from "../../../../api/ceph-cluster/osd-settings.ts";
 import { goRegex } from "../../../../api/shared/go-regex.ts";
 import { lookupBy } from "../../../../daemons/lookups.ts";
 import type { Deployment } from "../../../../kube/index.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import { type DeviceSelection, selectsAnything } from "../../storage/storage-nodes.ts";
 import { setOf } from "../claims/build.ts";
 import { isDevice, namesDevice } from "../crush/requested-class.ts";
 import type { Findings } from "../devices/findings.ts";

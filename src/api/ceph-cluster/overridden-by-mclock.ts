@@ -1,5 +1,10 @@
-import { isTrue } from "../../../api/shared/is-true.ts";
-import type { WantedOption } from "./wanted-options.ts";
+import { isTrue } from "../shared/is-true.ts";
+
+interface Option {
+  readonly section: string;
+  readonly name: string;
+  readonly value: string;
+}
 
 const overridden: ReadonlySet<string> = new Set([
   "osd_max_backfills",
@@ -16,7 +21,7 @@ export const mclockSwitch = "osd_mclock_override_recovery_settings";
  * scheduler mClock chooses these values itself, unless the spec sets `mclockSwitch` or another
  * scheduler. Seen with Ceph 20.2.4: only the sections `osd` and `osd.N` are concerned.
  */
-export function overriddenByMclock(wanted: readonly WantedOption[]): WantedOption[] {
+export function overriddenByMclock<T extends Option>(wanted: readonly T[]): T[] {
   const has = (name: string, isIt: (value: string) => boolean) =>
     wanted.some((option) => option.name === name && isIt(option.value));
   if (has(mclockSwitch, isTrue) || has("osd_op_queue", (value) => !value.startsWith("mclock")))

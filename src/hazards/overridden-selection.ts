@@ -1,10 +1,10 @@
-import type { NormalizedNode, NormalizedStorage } from "../../../../api/ceph-cluster/defaults.ts";
+import type { NormalizedNode, NormalizedStorage } from "../api/ceph-cluster/defaults.ts";
 import {
   isSelecting,
   type SelectingField,
   selectingFields,
   selectionOf,
-} from "../../storage/storage-nodes.ts";
+} from "../api/ceph-cluster/device-selection.ts";
 
 /** A field that selects no devices because of another one; both are paths below `spec`. */
 export interface OverriddenField {

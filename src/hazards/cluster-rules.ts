@@ -1,0 +1,177 @@
+import { attachmentsOf } from "../api/ceph-cluster/attachments.ts";
+import { mclockSwitch, overriddenByMclock } from "../api/ceph-cluster/overridden-by-mclock.ts";
+import { hasEnded } from "../daemons/pod/pods.ts";
+import type { KubeObject, Pod } from "../kube/index.ts";
+import { plural } from "../text.ts";
+import { clusterSpecOf, type HazardFacts, type HazardFinding, type HazardRules } from "./hazard.ts";
+import { similarName } from "./similar-name.ts";
+
+const ofCluster = { kinds: ["CephCluster"], under: "both" } as const;
+
+/** The hazards of a CephCluster, apart from its version, its devices and its resources. */
+export const clusterRules = {
+  DeletionDestroysData: {
+    ...ofCluster,
+    level: "remark",
+    needs: "field",
+    meaning:
+      "`cleanupPolicy.confirmation` is set, so whatever deletes the CephCluster, such as a pruning by mistake, destroys all data.",
+    remedy: "Set it only to remove the cluster.",
+    find: confirmedCleanup,
+  },
+  EvenMonCount: {
+    ...ofCluster,
+    level: "remark",
+    needs: "object",
+    meaning: "An even number of mons tolerates no more failures than one mon less.",
+    remedy: "Use an odd number.",
+    find: evenMons,
+  },
+  OptionOverridden: {
+    ...ofCluster,
+    level: "remark",
+    needs: "object",
+    meaning: "The OSDs' scheduler mClock ignores an option in `cephConfig`.",
+    remedy: "Also set `osd_mclock_override_recovery_settings`, or remove the option.",
+    find: mclockOptions,
+  },
+  ReadBalancer: {
+    ...ofCluster,
+    level: "warning",
+    needs: "field",
+    meaning: "The balancer's modes `read` and `upmap-read` need a feature that Linux lacks.",
+    remedy:
+      "Use the mode `upmap`; see [Features that Linux lacks](../hazards.md#features-that-linux-lacks).",
+    find: readBalancer,
+  },
+  OperatorLacksNetwork: {
+    ...ofCluster,
+    under: "jackdaw",
+    level: "warning",
+    needs: "cluster",
+    meaning: "The operator's Pod is not attached to the public network of Multus.",
+    remedy: "Annotate its Pod. If the Pod network leads there, accept the hazard.",
+    find: detachedOperator,
+  },
+  ComponentMisspelled: {
+    ...ofCluster,
+    // Jackdaw reports these keys among the fields without effect
+    under: "rook",
+    level: "warning",
+    needs: "field",
+    meaning: "Rook ignores a misspelled key in a map such as `resources` or `placement`.",
+    remedy: "Correct the key.",
+    find: misspelledComponents,
+  },
+} as const satisfies HazardRules;
+
+function confirmedCleanup(cluster: KubeObject): HazardFinding[] {
+  const isConfirmed =
+    clusterSpecOf(cluster).cleanupPolicy?.confirmation === "yes-really-destroy-data";
+  if (!isConfirmed || cluster.metadata.deletionTimestamp !== undefined) return [];
+  const message =
+    "cleanupPolicy.confirmation is set: deleting this CephCluster destroys all its data";
+  return [{ field: "spec.cleanupPolicy.confirmation", message }];
+}
+
+function evenMons(cluster: KubeObject): HazardFinding[] {
+  const count = clusterSpecOf(cluster).mon?.count ?? 0;
+  // 0 means the default
+  if (count === 0 || count % 2 !== 0) return [];
+  const message = `mon.count is ${count}: ${count} mons tolerate no more failures than ${count - 1}; use an odd number`;
+  return [{ field: "spec.mon.count", message }];
+}
+
+function mclockOptions(cluster: KubeObject): HazardFinding[] {
+  const options = Object.entries(clusterSpecOf(cluster).cephConfig ?? {}).flatMap(
+    ([section, values]) =>
+      Object.entries(values).map(([key, value]) => ({
+        section,
+        key,
+        name: key.replaceAll(/[ -]/g, "_"),
+        value,
+      })),
+  );
+  const overridden = overriddenByMclock(options);
+  const [first] = overridden;
+  if (first === undefined) return [];
+  const names = [...new Set(overridden.map(({ name }) => name))];
+  const message = `${names.join(", ")} ${plural(names.length, "has", "have")} no effect, because Ceph's scheduler mClock chooses the value; to set it, also set ${mclockSwitch} to true in cephConfig.osd`;
+  return [{ field: `spec.cephConfig.${first.section}.${first.key}`, message }];
+}
+
+/** Rook raises `require_min_compat_client` for these modes. Jackdaw never does. */
+function readBalancer(cluster: KubeObject, { operator }: HazardFacts): HazardFinding[] {
+  const effect =
+    operator === "rook"
+      ? "Rook raises require_min_compat_client for it, and volumes that a kernel mounts can hang once Ceph moves a primary OSD"
+      : "Ceph balances no reads unless you raise require_min_compat_client, and then volumes that a kernel mounts can hang";
+  return (clusterSpecOf(cluster).mgr?.modules ?? []).flatMap(({ settings }, index) => {
+    const mode = settings?.balancerMode;
+    if (mode !== "read" && mode !== "upmap-read") return [];
+    const field = `mgr.modules[${index}].settings.balancerMode`;
+    return [{ field: `spec.${field}`, message: `${field} is ${mode}: ${effect}; use upmap` }];
+  });
+}
+
+const networksAnnotation = "k8s.v1.cni.cncf.io/networks";
+
+/** Nodes need routes to the public network anyway, so a Pod on the host network reaches it. */
+function detachedOperator(cluster: KubeObject, facts: HazardFacts): HazardFinding[] {
+  const attachment = attachmentsOf(clusterSpecOf(cluster).network ?? {}).public;
+  const isDetached = ({ metadata, spec }: Pod) =>
+    spec?.hostNetwork !== true && !metadata.annotations?.[networksAnnotation];
+  const staying = (facts.operatorPods ?? []).filter(
+    (pod) => pod.metadata.deletionTimestamp === undefined && !hasEnded(pod),
+  );
+  if (attachment === undefined || !staying.some(isDetached)) return [];
+  const network = `${attachment.namespace ?? cluster.metadata.namespace}/${attachment.name}`;
+  const message = `the operator's Pod is not attached to network.selectors.public: unless the Pod network leads there, the operator cannot reach the OSDs, and no object store becomes Ready; give its Pod the annotation ${networksAnnotation}: ${network}`;
+  return [{ field: "spec.network.selectors.public", message }];
+}
+
+/** The maps of a CephCluster that have a key for each component. */
+const mapsByComponent = [
+  "annotations",
+  "labels",
+  "placement",
+  "priorityClassNames",
+  "resources",
+] as const;
+
+/** All keys that Rook reads in any of these maps. */
+const components: readonly string[] = [
+  "all",
+  "mon",
+  "mgr",
+  "osd",
+  "mds",
+  "rgw",
+  "arbiter",
+  "dashboard",
+  "monitoring",
+  "exporter",
+  "cleanup",
+  "clusterMetadata",
+  "prepareosd",
+  "keyrotation",
+  "crashcollector",
+  "logcollector",
+  "cmdreporter",
+  "cmd-reporter",
+  "mgr-sidecar",
+  "rbdmirror",
+  "fsmirror",
+];
+
+function misspelledComponents(cluster: KubeObject): HazardFinding[] {
+  return mapsByComponent.flatMap((map) =>
+    Object.keys(clusterSpecOf(cluster)[map] ?? {}).flatMap((key) => {
+      const field = `spec.${map}.${key}`;
+      const meant = components.includes(key) ? undefined : similarName(key, components);
+      return meant === undefined
+        ? []
+        : { field, message: `${field} has no effect; write ${meant}` };
+    }),
+  );
+}

@@ -1,0 +1,145 @@
+import { withDefaults } from "../api/ceph-cluster/defaults.ts";
+import { isSelecting, selectingFields } from "../api/ceph-cluster/device-selection.ts";
+import { layoutOf } from "../api/ceph-cluster/osd-settings.ts";
+import type { KubeObject } from "../kube/index.ts";
+import { sayObjects } from "../text.ts";
+import { clusterSpecOf, type HazardFinding, type HazardRules } from "./hazard.ts";
+import { overriddenFields } from "./overridden-selection.ts";
+import { similarName } from "./similar-name.ts";
+
+const ofCluster = { kinds: ["CephCluster"], under: "both" } as const;
+
+/** The hazards of a CephCluster's selection of devices. */
+export const deviceRules = {
+  SelectionOverridden: {
+    ...ofCluster,
+    level: "remark",
+    needs: "object",
+    meaning:
+      "A field of `storage` selects nothing, because another one comes first. So other disks than the listed ones may become OSDs.",
+    remedy:
+      "Remove the fields that you do not mean. With the chart, set `useAllNodes` and `useAllDevices` to false.",
+    find: overriddenSelection,
+  },
+  NoNodeSelected: {
+    ...ofCluster,
+    level: "remark",
+    needs: "object",
+    meaning: "`storage` selects devices, but no node.",
+    remedy: "Set `useAllNodes`, or list `nodes`.",
+    find: devicesWithoutNodes,
+  },
+  DeviceNeverMatches: {
+    ...ofCluster,
+    level: "remark",
+    needs: "field",
+    meaning: "`deviceFilter` has a path, or the name of a device is a pattern.",
+    remedy: "Use `devicePathFilter` for paths, and one of the filters for patterns.",
+    find: unmatchableDevices,
+  },
+  OsdSettingIgnored: {
+    ...ofCluster,
+    // Jackdaw reports an unknown key among the fields without effect, and encrypts in doubt
+    under: "rook",
+    level: "warning",
+    needs: "field",
+    meaning:
+      'Rook ignores a misspelled key in a `config` of `storage`, and encrypts only for the value `"true"`.',
+    remedy: "Correct it before the OSDs are created.",
+    find: ignoredSettings,
+  },
+} as const satisfies HazardRules;
+
+function overriddenSelection(cluster: KubeObject): HazardFinding[] {
+  const overridden = overriddenFields(withDefaults(clusterSpecOf(cluster)).storage);
+  const [first] = overridden;
+  if (first === undefined) return [];
+  const groups = [...Map.groupBy(overridden, ({ by }) => by)];
+  const said = groups
+    .slice(0, 3)
+    .map(([by, group]) => `${by} overrides ${sayObjects(group.map(({ field }) => field))}`);
+  const more = groups.length > 3 ? `, and ${groups.length - 3} more` : "";
+  return [
+    {
+      field: `spec.${first.field}`,
+      related: groups.map(([by]) => `spec.${by}`),
+      message: `selection of devices: ${said.join(", ")}${more}`,
+    },
+  ];
+}
+
+function devicesWithoutNodes(cluster: KubeObject): HazardFinding[] {
+  const { storage } = withDefaults(clusterSpecOf(cluster));
+  const field = selectingFields.find((each) => isSelecting(storage, each));
+  // a chart's default useAllDevices does no harm beside sets of volume claims
+  const hasPlaces = storage.useAllNodes || storage.nodes.length + storage.deviceSets.length > 0;
+  if (field === undefined || hasPlaces) return [];
+  return [
+    {
+      field: "spec.storage.useAllNodes",
+      message: `storage.${field} selects devices, but storage selects no nodes, so no OSD is created; set storage.useAllNodes to true, or name nodes in storage.nodes`,
+    },
+  ];
+}
+
+/** `storage` and each of its nodes, with their paths below `spec`. */
+function selectionsOf(cluster: KubeObject) {
+  const storage = clusterSpecOf(cluster).storage ?? {};
+  const nodes = (storage.nodes ?? []).map((selection, index) => ({
+    path: `storage.nodes[${index}]`,
+    selection,
+  }));
+  return [{ path: "storage", selection: storage }, ...nodes];
+}
+
+function unmatchableDevices(cluster: KubeObject): HazardFinding[] {
+  return selectionsOf(cluster).flatMap(({ path, selection: { deviceFilter, devices } }) => {
+    const found = (devices ?? []).flatMap(({ name, fullpath }, index) => {
+      const field = `${path}.devices[${index}].name`;
+      const isPattern = !fullpath && /[*?^]|\[.*\]/.test(name ?? "");
+      const message = `${field} is a pattern, but must be the name or path of one device; put patterns into deviceFilter or devicePathFilter`;
+      return isPattern ? [{ field: `spec.${field}`, message }] : [];
+    });
+    if (/\/dev\\?\//.test(deviceFilter ?? ""))
+      found.unshift({
+        field: `spec.${path}.deviceFilter`,
+        message: `${path}.deviceFilter has a path, but is matched with kernel names such as sdb; put paths into devicePathFilter`,
+      });
+    return found;
+  });
+}
+
+/** The keys that some release of Rook reads in a `config`. */
+const settings: readonly string[] = [
+  "crushRoot",
+  "databaseSizeMB",
+  "deviceClass",
+  "encryptedDevice",
+  "initialWeight",
+  "journalSizeMB",
+  "metadataDevice",
+  "osdsPerDevice",
+  "primaryAffinity",
+  "storeType",
+  "walSizeMB",
+];
+
+function ignoredSettings(cluster: KubeObject): HazardFinding[] {
+  const configs = selectionsOf(cluster).flatMap(({ path, selection: { config, devices } }) => [
+    { path, config },
+    ...(devices ?? []).map((device, index) => ({
+      path: `${path}.devices[${index}]`,
+      config: device.config,
+    })),
+  ]);
+  return configs.flatMap(({ path, config }) =>
+    Object.entries(config ?? {}).flatMap(([key, value]) => {
+      const field = `spec.${path}.config.${key}`;
+      const meant = settings.includes(key) ? undefined : similarName(key, settings);
+      if (meant !== undefined) return { field, message: `${field} has no effect; write ${meant}` };
+      const asksForEncryption = layoutOf([{ [key]: value }])?.isEncrypted === true;
+      if (!asksForEncryption || value === "true") return [];
+      return { field, message: `${field} does not make Rook encrypt the OSDs; write "true"` };
+    }),
+  );
+}

@@ -1,0 +1,57 @@
+import { CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
+import type { KubeObject } from "../kube/index.ts";
+import { classRules } from "./class-rules.ts";
+import { clusterRules } from "./cluster-rules.ts";
+import { deviceRules } from "./device-rules.ts";
+import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
+import { overrideRules } from "./override-rules.ts";
+import { poolRules } from "./pool-rules.ts";
+import { resourceRules } from "./resource-rules.ts";
+import { versionRules } from "./version-rules.ts";
+
+/** All hazards by their codes. The operator and the commands have no others. */
+export const hazardRules = {
+  ...overrideRules,
+  ...versionRules,
+  ...clusterRules,
+  ...deviceRules,
+  ...resourceRules,
+  ...poolRules,
+  ...classRules,
+} as const;
+
+export type HazardCode = keyof typeof hazardRules;
+
+/** A hazard of one object. */
+export interface Hazard extends HazardFinding, Pick<HazardRule, "level" | "needs"> {
+  readonly code: HazardCode;
+}
+
+/** Its value lists the codes of hazards that the user accepts, with commas between them. */
+export const acceptAnnotation = "ceph.rook.io/accept-hazards";
+
+/**
+ * The hazards of an object of any kind, without those that its annotation or that of its
+ * CephCluster accepts. With `isPartial`, as for a patch, only rules for single fields apply.
+ */
+export function findHazards(object: KubeObject, facts: HazardFacts, isPartial = false): Hazard[] {
+  // charts fill in the settings for daemons, which an external cluster does not have
+  if (object.kind === CephCluster.kind && isExternal(object as CephCluster)) return [];
+  const accepted = [object, facts.cluster].flatMap(
+    (each) => each?.metadata.annotations?.[acceptAnnotation]?.split(/[\s,]+/) ?? [],
+  );
+  const rules = Object.entries(hazardRules) as [HazardCode, HazardRule][];
+  return rules.flatMap(([code, { kinds, under, level, needs, find }]) => {
+    const applies =
+      kinds.includes(object.kind ?? "") &&
+      (under === "both" || under === facts.operator) &&
+      (needs === "field" || !isPartial) &&
+      !accepted.includes(code);
+    return applies ? find(object, facts).map((found) => ({ ...found, code, level, needs })) : [];
+  });
+}
+
+/** A hazard as an object's status has it. A warning ends with the code that accepts it. */
+export function sayHazard({ code, level, message }: Hazard): string {
+  return level === "warning" ? `${message} [${code}]` : message;
+}

@@ -1,0 +1,58 @@
+import type { CephCluster, CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import type { CephVersion } from "../ceph/ceph-version.ts";
+import type { CrushMap } from "../ceph/commands/crush.ts";
+import type { KubeObject, Pod } from "../kube/index.ts";
+
+/** The operator that runs a cluster. */
+export type Operator = "jackdaw" | "rook";
+
+/** What is known besides the object. A rule finds nothing if a fact that it needs is absent. */
+export interface HazardFacts {
+  readonly operator: Operator;
+  /** The CephCluster to which the object belongs. */
+  readonly cluster?: CephCluster | undefined;
+  /** The version of Ceph that the object's daemons run, or are to run. */
+  readonly cephVersion?: CephVersion | undefined;
+  /** The values of the nodes' label `kubernetes.io/arch`. */
+  readonly architectures?: readonly string[] | undefined;
+  readonly crush?: CrushMap | undefined;
+  /** The operator's own Pods. */
+  readonly operatorPods?: readonly Pod[] | undefined;
+}
+
+/** What a rule has found in one object. */
+export interface HazardFinding {
+  /** The field to correct, from the object's root: `spec.mon.count`. */
+  readonly field: string;
+  /** Other fields whose values cause the hazard. */
+  readonly related?: readonly string[];
+  /** What is wrong, and the remedy. It names the field. */
+  readonly message: string;
+}
+
+/** One kind of valid input that will not do what it says, or will do harm later. */
+export interface HazardRule {
+  readonly kinds: readonly string[];
+  readonly under: Operator | "both";
+  /**
+   * `warning`: the status always has it, and so has the event AtRisk. `remark`: the status has it
+   * while the object is Ready.
+   */
+  readonly level: "warning" | "remark";
+  /**
+   * `field`: each field can be judged alone, also in a patch. `object`: the rule needs the whole
+   * object. `cluster`: it needs facts that only a running cluster has.
+   */
+  readonly needs: "field" | "object" | "cluster";
+  /** Whole sentences for the reference, in Markdown. */
+  readonly meaning: string;
+  readonly remedy: string;
+  /** A pure function. `object` is of one of `kinds`, and its fields have their schema's types. */
+  readonly find: (object: KubeObject, facts: HazardFacts) => readonly HazardFinding[];
+}
+
+/** Rules by their codes. */
+export type HazardRules = Readonly<Record<string, HazardRule>>;
+
+/** The spec of an object that a rule for CephClusters gets. */
+export const clusterSpecOf = (object: KubeObject): CephClusterSpec => (object as CephCluster).spec;

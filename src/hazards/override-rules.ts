@@ -1,0 +1,42 @@
+import { type ConfMistake, confMistakeOf } from "../ceph/conf-mistake.ts";
+import { names } from "../daemons/names.ts";
+import type { ConfigMap, KubeObject } from "../kube/index.ts";
+import type { HazardFinding, HazardRules } from "./hazard.ts";
+
+/** The hazards of the user's ceph.conf, which daemons read only when they start. */
+export const overrideRules = {
+  OverrideUnreadable: {
+    kinds: ["ConfigMap"],
+    under: "both",
+    level: "warning",
+    needs: "field",
+    meaning:
+      "Ceph cannot parse the ceph.conf in `rook-config-override`, so no daemon can start again.",
+    remedy:
+      "Correct the text. Until then, Jackdaw [restarts no daemon](../hazards.md#an-unreadable-cephconf).",
+    find: unreadableOverride,
+  },
+} as const satisfies HazardRules;
+
+function unreadableOverride(object: KubeObject): HazardFinding[] {
+  const { metadata, data } = object as ConfigMap;
+  const mistake =
+    metadata.name === names.override ? confMistakeOf(data?.["config"] ?? "") : undefined;
+  if (mistake === undefined) return [];
+  const message = `Ceph cannot read ConfigMap ${names.override}, so no daemon can start again: ${sayMistake(mistake)}`;
+  return [{ field: "data.config", message }];
+}
+
+/** It quotes no line, because a ceph.conf may contain passwords. */
+function sayMistake({ type, line }: ConfMistake): string {
+  switch (type) {
+    case "noLastLineBreak":
+      return "the text of its key config does not end with a line break; add one (in YAML, write | instead of |-)";
+    case "noValue":
+      return `line ${line} of its key config is neither a [section] nor of the form name = value; correct or remove it`;
+    case "indentedSection":
+      return `the [section] in line ${line} of its key config is indented; remove the blanks before it`;
+    case "noSection":
+      return `the option in line ${line} of its key config is in no section; put [global] above it`;
+  }
+}

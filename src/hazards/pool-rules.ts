@@ -1,0 +1,91 @@
+import { hybridOf, type PoolSpec, sizeOf } from "../api/shared/pool-spec.ts";
+import type { CrushMap } from "../ceph/commands/crush.ts";
+import type { KubeObject } from "../kube/index.ts";
+import { plural, sayObjects } from "../text.ts";
+import type { HazardFacts, HazardFinding, HazardRules } from "./hazard.ts";
+
+const withPools = {
+  kinds: ["CephBlockPool", "CephFilesystem", "CephObjectStore", "CephObjectZone"],
+  under: "both",
+  level: "warning",
+} as const;
+
+/** The hazards of the pools that an object describes. */
+export const poolRules = {
+  KernelsLackRule: {
+    ...withPools,
+    needs: "field",
+    meaning:
+      "`crushOSDsPerFailureDomain` above 1 needs a CRUSH rule of the type MSR, which Linux cannot follow.",
+    remedy:
+      "Remove the field; see [Features that Linux lacks](../hazards.md#features-that-linux-lacks).",
+    find: multiStepRules,
+  },
+  PoolSpansHardDisks: {
+    ...withPools,
+    needs: "cluster",
+    meaning: "A pool has no `deviceClass`, and so spreads its data over flash and hard disks.",
+    remedy: "[Give each pool a class](../hazards.md#flash-and-hard-disks).",
+    find: poolsOnMixedDisks,
+  },
+} as const satisfies HazardRules;
+
+interface WithPools extends KubeObject {
+  readonly spec?: PoolSpec & {
+    readonly metadataPool?: PoolSpec | null;
+    readonly dataPool?: PoolSpec | null;
+    readonly dataPools?: readonly PoolSpec[] | null;
+  };
+}
+
+/** The specs of an object's pools, with their paths. */
+function poolsOf({ kind, spec = {} }: WithPools): { path: string; pool: PoolSpec }[] {
+  if (kind === "CephBlockPool") return [{ path: "spec", pool: spec }];
+  return [
+    { path: "spec.metadataPool", pool: spec.metadataPool ?? {} },
+    { path: "spec.dataPool", pool: spec.dataPool ?? {} },
+    ...(spec.dataPools ?? []).map((pool, index) => ({ path: `spec.dataPools[${index}]`, pool })),
+  ];
+}
+
+function multiStepRules(object: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
+  // Ceph 18 ignores the field, and creates a plain rule
+  if (cephVersion !== undefined && cephVersion.major < 19) return [];
+  return poolsOf(object).flatMap(({ path, pool }) => {
+    if ((pool.erasureCoded?.crushOSDsPerFailureDomain ?? 1) <= 1) return [];
+    const field = `${path}.erasureCoded.crushOSDsPerFailureDomain`;
+    const message = `${field} needs a CRUSH rule of the type MSR, which Linux cannot follow; Ceph refuses the pool unless you raise require_min_compat_client, so do not raise that while kernels mount volumes; remove this field and crushNumFailureDomains`;
+    return { field, message };
+  });
+}
+
+function poolsOnMixedDisks(object: KubeObject, { crush, cluster }: HazardFacts): HazardFinding[] {
+  if (crush === undefined || !isMixed(crush.devices)) return [];
+  const usualRoot = cluster?.spec.storage?.config?.["crushRoot"] || "default";
+  const fields = poolsOf(object)
+    .filter(({ pool }) => sizeOf(pool) > 0 && takesAnyClass(pool))
+    .filter(({ pool }) => isMixed(devicesBelow(crush, pool.crushRoot || usualRoot)))
+    .map(({ path }) => `${path}.deviceClass`);
+  const [field] = fields;
+  if (field === undefined) return [];
+  const message = `${sayObjects(fields)} ${plural(fields.length, "is", "are")} not set, so Ceph spreads the data over flash and hard disks, and most of it goes to the larger ones; set deviceClass and enableCrushUpdates, which moves the data`;
+  return [{ field, message }];
+}
+
+const takesAnyClass = (pool: PoolSpec) =>
+  !pool.deviceClass && hybridOf(pool) === undefined && !pool.parameters?.["crush_rule"];
+
+/** Users may give other names to classes, and these say nothing about the kind of disk. */
+function isMixed(devices: CrushMap["devices"]): boolean {
+  const has = (name: string) => devices.some((device) => device.class === name);
+  return has("hdd") && (has("ssd") || has("nvme"));
+}
+
+function devicesBelow({ buckets, devices }: CrushMap, root: string): CrushMap["devices"] {
+  const byId = new Map(buckets.map((bucket) => [bucket.id, bucket]));
+  const osdsBelow = (id: number): number[] =>
+    id >= 0 ? [id] : (byId.get(id)?.items ?? []).flatMap((item) => osdsBelow(item.id));
+  const top = buckets.find(({ name }) => name === root);
+  const osds = new Set(top === undefined ? [] : osdsBelow(top.id));
+  return devices.filter(({ id }) => osds.has(id));
+}

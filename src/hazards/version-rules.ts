@@ -1,0 +1,105 @@
+import { type CephVersion, formatCephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
+import { faultsOf, type KnownFault, mendOfUploads } from "../ceph/known-faults.ts";
+import { sayLabel } from "../daemons/image/daemon-images.ts";
+import type { KubeObject } from "../kube/index.ts";
+import {
+  clusterSpecOf,
+  type HazardFacts,
+  type HazardFinding,
+  type HazardRules,
+  type Operator,
+} from "./hazard.ts";
+
+/** The hazards of single versions of Ceph. */
+export const versionRules = {
+  CephVersionFaulty: {
+    kinds: ["CephCluster"],
+    under: "both",
+    level: "remark",
+    needs: "field",
+    meaning: "This version of Ceph has a known fault that endangers data or stops daemons.",
+    remedy: "Use the version that the message names.",
+    find: faultyVersion,
+  },
+  UploadsRefused: {
+    kinds: ["CephObjectStore"],
+    under: "both",
+    level: "remark",
+    needs: "object",
+    meaning: "The RGWs of this version of Ceph refuse the uploads of some S3 clients.",
+    remedy: "Use the version that the message names.",
+    find: refusedUploads,
+  },
+  RookModuleCrashes: {
+    kinds: ["CephCluster"],
+    under: "rook",
+    level: "warning",
+    needs: "field",
+    meaning: "The mgr's module `rook` crashes again and again in this version of Ceph.",
+    remedy: "Set `enabled` to false for that module.",
+    find: crashingModule,
+  },
+} as const satisfies HazardRules;
+
+/**
+ * The version that the tag of an image names. `isExact` is false for a tag such as v18, which
+ * stands for the last version of its release. Undefined for the images of vendors, who number them
+ * in other ways.
+ */
+export function versionOfTag(
+  image: string,
+): { readonly version: CephVersion; readonly isExact: boolean } | undefined {
+  const [, major, minor = "2", extra] =
+    /(?:^|\/)ceph:v(\d+)(?:\.(\d+)(?:\.(\d+))?)?(?:-\d{8})?(?:@|$)/.exec(image) ?? [];
+  const version = parseCephVersion(`${major}.${minor}.${extra ?? 0}`);
+  return version && { version, isExact: extra !== undefined };
+}
+
+const sayVersion = (version: CephVersion) => sayLabel(formatCephVersion(version));
+
+const faultWords: Readonly<Record<KnownFault["type"], string>> = {
+  armCrash: "whose OSDs crash on arm64 when they start",
+  blueStoreRegression: "whose BlueStore has a critical regression",
+  elasticSharedBlobs:
+    "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
+  readAffinity: "which corrupts data with read affinity",
+  ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
+  lacksKeyType: "which lacks the cephx key type aes256k",
+};
+
+const precautions: Readonly<Partial<Record<KnownFault["type"], string>>> = {
+  elasticSharedBlobs: ", which the operator turns off by default",
+  readAffinity: ", so the operator keeps that off",
+};
+
+/** What a fault does, as a clause after the version. Only Jackdaw takes precautions against it. */
+export function sayFault({ type, source }: KnownFault, operator: Operator = "jackdaw"): string {
+  const precaution = operator === "jackdaw" ? (precautions[type] ?? "") : "";
+  return `${faultWords[type]}${precaution} (${source})`;
+}
+
+function faultyVersion(_cluster: KubeObject, facts: HazardFacts): HazardFinding[] {
+  const { cephVersion, architectures, operator } = facts;
+  const faults = cephVersion === undefined ? [] : faultsOf(cephVersion, architectures);
+  const [first] = faults;
+  if (cephVersion === undefined || first === undefined) return [];
+  const harms = faults.map((fault) => sayFault(fault, operator)).join(", and ");
+  const message = `the cluster runs Ceph ${sayVersion(cephVersion)}, ${harms}; update to ${first.instead} or later`;
+  return [{ field: "spec.cephVersion.image", message }];
+}
+
+function refusedUploads(_store: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
+  const mend = cephVersion && mendOfUploads(cephVersion);
+  if (cephVersion === undefined || mend === undefined) return [];
+  const message = `the RGWs of Ceph ${sayVersion(cephVersion)} refuse uploads that do not sign their Content-Type, such as those of restic (${mend.source}); update to ${mend.instead} or later`;
+  return [{ field: "spec.gateway", message }];
+}
+
+function crashingModule(cluster: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
+  const modules = clusterSpecOf(cluster).mgr?.modules ?? [];
+  const index = modules.findIndex(({ name, enabled }) => name === "rook" && enabled === true);
+  const version = cephVersion === undefined ? "" : sayVersion(cephVersion);
+  if (index < 0 || !["20.2.3", "20.2.4"].includes(version)) return [];
+  const message = `mgr.modules enables the module rook, which crashes every 15 s in Ceph ${version} (https://github.com/rook/rook/issues/18124), and only the newest releases of Rook turn it off themselves; set enabled to false`;
+  return [{ field: `spec.mgr.modules[${index}]`, message }];
+}

@@ -1,0 +1,38 @@
+import { inFile } from "../in-file.mjs";
+
+const cluster = "src/kinds/ceph-cluster";
+const test = `${cluster}/unreadable-override.test.ts`;
+
+/** The holds while no daemon could start, because Ceph cannot read its ceph.conf. */
+export const mutants = [
+  ...inFile("src/daemons/rollout/roll-out.ts", test, [
+    [
+      "override-holds-no-restart",
+      "no mon that runs restarts",
+      "if (isOverrideUnreadable !== true) return candidates;",
+      "return candidates;",
+    ],
+    [
+      "override-holds-a-replaced-key",
+      "whose key is already replaced",
+      "candidates.filter((daemon) => replaced.has(daemon))",
+      "[]",
+    ],
+  ]),
+  ...inFile(`${cluster}/keys/rotate-identity.ts`, test, [
+    [
+      "override-holds-no-rotation",
+      "no rotation of keys begins",
+      "mayRotate ? rotation : undefined",
+      "rotation",
+    ],
+  ]),
+  ...inFile(`${cluster}/agents/ensure-agents.ts`, test, [
+    [
+      "override-holds-no-agent",
+      "no crashcollector that runs restarts",
+      " && world.isOverrideUnreadable !== true",
+      "",
+    ],
+  ]),
+];

@@ -2,6 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
 import { keyOf } from "../../../test/support/store-objects.ts";
 import {
+  createSettledWorld,
   createTestWorld,
   type TestWorld,
   type TestWorldState,
@@ -64,6 +65,13 @@ async function watchTemplates({ kube }: TestWorld): Promise<() => Promise<string
     [...(await read())].flatMap(([name, template]) => (before.get(name) === template ? [] : name));
 }
 
+/** Its next Pod cannot read the override. */
+async function crashFirstOsd(world: TestWorld): Promise<void> {
+  const [pod] = await world.kube.list(Pod, { namespace, labels: { "ceph-osd-id": "0" } });
+  await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+  await runPasses(world);
+}
+
 const labelled = (component: string) => ({ labels: { [component]: { team: "storage" } } });
 const readiness = (world: TestWorld) => world.conditionOf(CephCluster, namespace, "Ready");
 
@@ -109,9 +117,7 @@ describe("while Ceph cannot read the override", () => {
 
   test("a daemon that is down still gets its Pod", async () => {
     const world = await withBrokenOverride();
-    const [pod] = await world.kube.list(Pod, { namespace, labels: { "ceph-osd-id": "0" } });
-    await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
-    await runPasses(world);
+    await crashFirstOsd(world);
     const changed = await watchTemplates(world);
 
     await changeSpec(world, labelled("osd"));
@@ -132,6 +138,33 @@ describe("while Ceph cannot read the override", () => {
     await runPasses(world);
 
     expect({ keys: keys(), secrets: await secrets() }).toEqual(before);
+    expect(await changed()).toEqual([]);
+  });
+
+  // this version cannot rotate the key of the mons, so the mgrs would be the first
+  test("no mgr of Ceph 19.2.3 gets its next key", async () => {
+    const world = await createSettledWorld({
+      nodes: 1,
+      devices: { node1: ["sdb"] },
+      spec: { cephVersion: { image: "quay.io/ceph/ceph:v19.2.3" }, mon: { count: 1 } },
+    });
+    await writeOverride(world, broken);
+    const changed = await watchTemplates(world);
+
+    await changeSpec(world, rotation);
+    await runPasses(world);
+
+    expect(await changed()).toEqual([]);
+  });
+
+  test("no OSD that is down gets its next key", async () => {
+    const world = await withBrokenOverride();
+    await crashFirstOsd(world);
+    const changed = await watchTemplates(world);
+
+    await changeSpec(world, rotation);
+    await runPasses(world);
+
     expect(await changed()).toEqual([]);
   });
 

@@ -27,6 +27,22 @@ export const mutants = [
       "rotation",
     ],
   ]),
+  ...inFile(`${cluster}/keys/turns.ts`, test, [
+    [
+      "override-holds-no-key-of-a-mgr",
+      "no mgr of Ceph 19.2.3",
+      "world.isOverrideUnreadable === true",
+      "false",
+    ],
+  ]),
+  ...inFile(`${cluster}/pass/versions.ts`, test, [
+    [
+      "override-holds-no-key-of-an-osd",
+      "no OSD that is down gets its next key",
+      "isOverrideUnreadable === true ? undefined : versions.rotation",
+      "versions.rotation",
+    ],
+  ]),
   ...inFile(`${cluster}/agents/ensure-agents.ts`, test, [
     [
       "override-holds-no-agent",

@@ -1,18 +1,13 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { Backup } from "../../src/cli/backup/format.ts";
-import { recover } from "../../src/cli/recover/recover.ts";
-import type { RecoveryOptions } from "../../src/cli/recover/recovery.ts";
 import { keyOf, Pod } from "../../src/kube/index.ts";
 import { isServed } from "../../src/simceph/state/sim-filesystem.ts";
 import { backupOf } from "../support/backup-world.ts";
-import { execIn } from "../support/recover-world.ts";
-import { clockOfCommand } from "../support/recovery-scene.ts";
+import { recoverIn } from "../support/recover-world.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { ends } from "./ends.ts";
 import { applied, emptyWorldFor, notReady, type SpecWorld } from "./spec-world.ts";
-
-const namespace = "rook-ceph";
 
 const losses = ["Kubernetes", "all mon stores", "Kubernetes and all mon stores"] as const;
 type Loss = (typeof losses)[number];
@@ -49,22 +44,7 @@ const shapes: readonly Shape[] = [
   { number: "103", shape: "one mon on a claim in each zone", backupHas: "claims", isFull: true },
 ];
 
-/** Runs the command, agrees to all, and gives what it has printed. */
-async function recoverIn(
-  world: TestWorld,
-  options: Partial<RecoveryOptions> = {},
-): Promise<string> {
-  const said: string[] = [];
-  const tools = {
-    kube: world.kube,
-    exec: execIn(world),
-    clock: clockOfCommand(world),
-    say: (line: string) => void said.push(line),
-    confirm: async () => true,
-  };
-  await recover(tools, { namespace, without: [], mayRebuild: false, isDryRun: false, ...options });
-  return said.join("\n");
-}
+const refusalWith = (words: string) => ({ code: 1, output: expect.stringContaining(words) });
 
 /** What a recovery must bring back. */
 function contentsOf({ ceph }: TestWorld) {
@@ -116,7 +96,7 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
     if (loss === "all mon stores" || hasBackup) return world;
     // GitOps may be faster only while stores keep the operator from wiping the disks
     if (loss !== "Kubernetes")
-      await expect(recoverIn(world)).rejects.toThrow("now create the CephCluster");
+      expect(await recoverIn(world)).toEqual(refusalWith("now create the CephCluster"));
     await applied({ ...spec, world });
     await world.settle();
     return world;
@@ -132,7 +112,9 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
       const expected = { ...contentsOf(spec.world), notReady: ends[number], written: [] };
       const without = withRanks === undefined || loss === "Kubernetes" ? [] : [`fs.${withRanks}`];
       if (without.length > 0) {
-        await expect(recoverIn(world)).rejects.toThrow(`go on with --without ${without.join()}`);
+        expect(await recoverIn(world)).toEqual(
+          refusalWith(`go on with --without ${without.join()}`),
+        );
         // no empty one takes its place
         Object.assign(expected, {
           filesystems: [],
@@ -140,11 +122,14 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
         });
       }
 
-      const said = await recoverIn(world, { without, backup: needsBackup ? backup : undefined });
+      const { code, output } = await recoverIn(world, {
+        without,
+        backup: needsBackup ? backup : undefined,
+      });
 
-      await world.settle();
+      expect([code, output]).toEqual([0, expect.stringContaining("is recovered")]);
       if (isFull) {
-        expect(said).toContain("set mon.count to 1 until the recovered mon is gone");
+        expect(output).toContain("set mon.count to 1 until the recovered mon is gone");
         for (const count of [1, 3]) {
           await world.kube.mergePatch(CephCluster, keyOf(await world.cluster()), {
             spec: { mon: { count } },

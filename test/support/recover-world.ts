@@ -58,7 +58,7 @@ export async function recoverIn(
 }
 
 /** Runs the simulated program in the command's Pods. */
-export function execIn(world: TestWorld): PodExec {
+function execIn(world: TestWorld): PodExec {
   const programIn = simulateRecoverNode(world);
   return async ({ pod, stdin = "" }) => {
     const request = JSON.parse(stdin.slice(stdin.lastIndexOf("\n") + 1)) as {

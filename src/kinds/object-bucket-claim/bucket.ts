@@ -1,10 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { type ClaimConfig, type ClaimField } from "../../api/object-bucket-claim/claim-config.ts";
-import { limitOf } from "../../api/shared/limit.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { isSameQuota } from "../../ceph/gateway/admin-ops.ts";
 import {
   createBucket,
   getDocument,
@@ -22,6 +21,7 @@ import { explainClaim } from "./explain.ts";
 import { ensureLifecycle } from "./lifecycle.ts";
 import { markOfClaimUser } from "./ownership.ts";
 import { keepingAccess, type Policy, policyIn } from "./policy.ts";
+import { wantedQuota } from "./quota.ts";
 
 /** The gateway for requests of S3 as this user; undefined if it has no key. */
 export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | undefined {
@@ -134,7 +134,9 @@ export async function changeSharedPolicy(
 /** A claim's own bucket, and the ways to it. */
 export interface OwnBucket {
   readonly name: string;
+  /** The bucket's quota, and the fields in the ObjectBucket, both from the start of the pass. */
   readonly quota: RgwBucket["bucket_quota"];
+  readonly recorded: readonly ClaimField[];
   readonly uid: string;
   readonly gateway: Gateway;
   readonly owner: Gateway;
@@ -146,18 +148,18 @@ export interface OwnBucket {
  */
 export async function ensureSettings(
   act: Act,
-  { name, quota, uid, gateway, owner }: OwnBucket,
+  { name, quota, recorded, uid, gateway, owner }: OwnBucket,
   config: ClaimConfig,
   fields: readonly ClaimField[],
 ): Promise<StepOutcome<string>[]> {
   const { ceph } = act;
   const outcomes: StepOutcome<string>[] = [done];
-  const wantedQuota = quotaOf(limitOf(config.bucketMaxSize), limitOf(config.bucketMaxObjects));
+  const limits = wantedQuota("bucket", quota, config, [...recorded, ...fields]);
   if (
     (fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) &&
-    !isSameQuota(quota, wantedQuota)
+    !isSameQuota(quota, limits)
   )
-    await setBucketQuota(ceph, gateway, name, uid, wantedQuota);
+    await setBucketQuota(ceph, gateway, name, uid, limits);
   if (fields.includes("bucketLifecycle"))
     outcomes.push(
       await orRefused(

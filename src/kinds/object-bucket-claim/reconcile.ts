@@ -10,8 +10,7 @@ import {
   ObjectBucket,
   ObjectBucketClaim,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
-import { limitOf } from "../../api/shared/limit.ts";
-import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { isSameQuota, quotaOf } from "../../ceph/gateway/admin-ops.ts";
 import {
   bucketPath,
   getBucket,
@@ -19,7 +18,7 @@ import {
   objectsIn,
   type RgwBucket,
 } from "../../ceph/gateway/buckets.ts";
-import { type RgwUser, usableKeysOf } from "../../ceph/gateway/users.ts";
+import { type RgwUser, setUserQuota, usableKeysOf } from "../../ceph/gateway/users.ts";
 import { ConfigMap, mergePatchTo, Secret, type Stored } from "../../kube/index.ts";
 import type { HoldingSteps } from "../../reconcile/child-work.ts";
 import { gate } from "../../reconcile/deletion/gate.ts";
@@ -44,6 +43,7 @@ import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
+import { wantedQuota } from "./quota.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
 
@@ -118,6 +118,12 @@ export async function reconcileClaim(
     updateRecord(act, known, { record, wanted, own }),
   );
   if (updated === undefined) return;
+  // a new limit comes only now that the ObjectBucket names it, so that it can go with its field
+  if (choice.tenure === "own")
+    await run("new quota", async () => {
+      await ensureUserQuota(act, known, user, fieldsIn(config));
+      return { outcome: done };
+    });
   if (own !== undefined)
     await run("settings", async () => ({
       outcome: done,
@@ -147,6 +153,12 @@ function isKept({ claim, source: { bound }, tenure, bucket, former }: Known): bo
 
 const fieldsIn = (config: ClaimConfig): ClaimField[] =>
   claimFields.filter((field) => config[field] !== undefined);
+
+/**
+ * The settings that the claim's ObjectBucket names. A new ObjectBucket names all of the claim's.
+ */
+const recordedFields = ({ source: { bound }, config }: Known): ClaimField[] =>
+  fieldsIn(bound === undefined ? config : configOf(bound.object.spec.endpoint?.additionalConfig));
 
 /** Reports those of the fields that are set. */
 function notOwn(
@@ -179,10 +191,8 @@ async function borrowUser(
  * Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user
  * stays as it is.
  */
-async function ensureUser(
-  { ceph }: Act,
-  { claim, uid, user, tenure, source, config, gateway }: Known,
-): Promise<StepResult<RgwUser>> {
+async function ensureUser(act: Act, known: Known): Promise<StepResult<RgwUser>> {
+  const { claim, uid, user, tenure, source, config, gateway } = known;
   if (tenure !== "own") {
     if (asUser(gateway, user) !== undefined)
       return {
@@ -198,17 +208,28 @@ async function ensureUser(
       ),
     };
   }
-  const quota = quotaOf(limitOf(config.maxSize), limitOf(config.maxObjects));
   const wanted = {
     uid,
     displayName: displayNameOf(claim),
     mark: ownerMark(claim),
     maxBuckets: source.isShared ? -1 : 1,
-    quota,
     hasKey: true,
   };
-  const found = await ensureRgwUser(ceph, gateway, wanted, user);
-  return { outcome: found === undefined ? notYet : done, found };
+  const found = await ensureRgwUser(act.ceph, gateway, wanted, user);
+  if (found === undefined) return { outcome: notYet };
+  return { outcome: done, found: await ensureUserQuota(act, known, found, recordedFields(known)) };
+}
+
+/** Sets or clears the limits in `fields` for the claim's own user. Returns the changed user. */
+async function ensureUserQuota(
+  { ceph }: Act,
+  { uid, config, gateway }: Known,
+  user: RgwUser,
+  fields: readonly ClaimField[],
+): Promise<RgwUser> {
+  const quota = wantedQuota("user", user.user_quota, config, fields);
+  if (!isSameQuota(user.user_quota, quota)) await setUserQuota(ceph, gateway, uid, quota);
+  return { ...user, user_quota: quota };
 }
 
 /**
@@ -230,11 +251,12 @@ async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<Step
   else if (source.bound !== undefined && !owns(user, bucket))
     outcome = await moveBucket(act, known, source.bound, bucket);
   if (!isDone({ outcome })) return { outcome };
-  const bucketId = (bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid))))
-    ?.marker;
+  const present = bucket ?? (await getBucket(act.ceph, gateway, bucketPath(source.bucket, uid)));
+  const bucketId = present?.marker;
   const own = {
     name: source.bucket,
-    quota: bucket?.bucket_quota ?? quotaOf(),
+    quota: present?.bucket_quota ?? quotaOf(),
+    recorded: recordedFields(known),
     uid,
     gateway,
     owner,

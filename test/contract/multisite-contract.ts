@@ -160,6 +160,7 @@ export function notificationContract(major: number, subject: () => ObjectSubject
       expect(await getTopic(ceph, gateway, "first")).toMatchObject({
         ...wanted,
         owner: major < 19 ? "" : adminOpsUser,
+        canHaveOwner: major >= 19,
       });
     }
     expect(

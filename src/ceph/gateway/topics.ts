@@ -18,6 +18,8 @@ export interface RgwTopic extends TopicSettings {
   readonly arn: string;
   /** The id of a user; empty if Ceph 18 has created the topic. */
   readonly owner: string;
+  /** Whether the RGW that has answered records owners, as it does from Ceph 19 on. */
+  readonly canHaveOwner: boolean;
 }
 
 /** RGW finds a topic by its name, and ignores the zonegroup in an ARN. */
@@ -58,6 +60,8 @@ export async function getTopic(
   return {
     arn: attributes.get("TopicArn") ?? "",
     owner: attributes.get("User") ?? "",
+    // owners and policies came in the same release
+    canHaveOwner: attributes.has("Policy"),
     uri: endpoint.EndpointAddress,
     isPersistent: String(endpoint.Persistent) === "true",
     opaqueData: attributes.get("OpaqueData") ?? "",

@@ -19,3 +19,7 @@ export function explainTopic(name: string, fact: TopicFact): string {
 
 const aboutPasswords =
   'it accepts a password only if the CephObjectStore has a certificate, or rgw_allow_notification_secrets_in_cleartext: "true" in its gateway.rgwConfig';
+
+/** Why a Secret of this type cannot be a login. The words follow the name of the Secret. */
+export const sayKeysOfCeph = (secretType: string): string =>
+  `has the type ${secretType}, which is for the keys of Ceph, and the operator sends these to no broker; put the login in a Secret of the type Opaque`;

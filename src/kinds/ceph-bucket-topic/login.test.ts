@@ -32,3 +32,20 @@ test.each([
     JSON.stringify(world.ceph.commands().find(({ prefix }) => prefix === "sns topic set")),
   ).toContain(`//rgw:${sent}@kafka`);
 });
+
+test("no Secret with keys of the cluster reaches RGW as a login", async () => {
+  const { create, world, kube } = await createStoreScene();
+  const secrets = await kube.list(Secret, { namespace: "rook-ceph" });
+  expect(secrets.map(({ metadata }) => metadata.name)).toContain("rook-ceph-mon");
+
+  for (const { metadata, data = {} } of secrets) {
+    const ref = { name: metadata.name ?? "", key: Object.keys(data)[0] ?? "" };
+    const kafka = { uri: "kafka://kafka:9093", userSecretRef: ref, passwordSecretRef: ref };
+    const spec = { objectStoreName: "my-store", objectStoreNamespace: "rook-ceph" };
+
+    expect(await create(CephBucketTopic, ref.name, { ...spec, endpoint: { kafka } })).toMatch(
+      /^SecretMissing: .* has the type kubernetes.io\/rook/,
+    );
+  }
+  expect(world.ceph.commands().filter(({ prefix }) => prefix === "sns topic set")).toEqual([]);
+});

@@ -10,8 +10,9 @@ export const topicReasons = {
     helps: "choose another name",
   },
   SecretMissing: {
-    meaning: "the Secret with the user or password for Kafka does not exist, or lacks the key",
-    helps: "create it in the topic's namespace",
+    meaning:
+      "the Secret with the user or password for Kafka does not exist, lacks the key, or has the type `kubernetes.io/rook`",
+    helps: "create it in the topic's namespace, with the type `Opaque`",
   },
   TopicRefused: {
     meaning: "RGW refuses the topic, usually because a password would reach it without TLS",

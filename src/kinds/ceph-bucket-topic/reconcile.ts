@@ -10,9 +10,12 @@ import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { reachStore } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic, topicMark } from "../../rgw/topic-owner.ts";
 import { type Login, topicSettings } from "./build.ts";
-import { explainTopic } from "./explain.ts";
+import { explainTopic, sayKeysOfCeph } from "./explain.ts";
 
 type World = ChildWorld<CephBucketTopic>;
+
+/** The type of the Secrets in which this operator and Rook keep the keys of Ceph and its users. */
+const cephSecretType = "kubernetes.io/rook";
 
 /** Runs all steps in order: the store, the login for Kafka, and the topic. */
 export async function reconcileTopic(
@@ -54,11 +57,14 @@ async function readLogin(
   if (userSecretRef === undefined || passwordSecretRef === undefined)
     return { outcome: done, found: {} };
   const secrets = createSecretReader(kube, namespace, "SecretMissing");
-  // `echo` ends a value with a line break, but a blank may be part of a password
-  const read = (field: string, { name, key }: typeof userSecretRef) =>
-    secrets.text({ name, key, of: `spec.endpoint.kafka.${field}` }, (text) =>
-      text.replace(/\r?\n$/, ""),
-    );
+  const read = async (field: string, { name, key }: typeof userSecretRef) => {
+    const ref = { name, key, of: `spec.endpoint.kafka.${field}` };
+    // RGW sends the login to a broker that the topic's author chooses
+    if ((await secrets.get(ref))?.type === cephSecretType)
+      secrets.refuse(ref, sayKeysOfCeph(cephSecretType));
+    // `echo` ends a value with a line break, but a blank may be part of a password
+    return secrets.text(ref, (text) => text.replace(/\r?\n$/, ""));
+  };
   const login = {
     user: await read("userSecretRef", userSecretRef),
     password: await read("passwordSecretRef", passwordSecretRef),
@@ -84,7 +90,10 @@ async function ensureTopic(
     const topic = await findOwnTopic(ceph, gateway, object);
     if (topic === "foreign") return taken;
     const marked = { ...wanted, options: { ...wanted.options, ...topicMark(namespace) } };
-    if (topic !== undefined && hasSettings(topic, marked))
+    // Every S3 user may replace a topic that Ceph 18 has left without an owner. Whoever writes it
+    // next becomes the owner.
+    const needsOwner = topic?.owner === "" && topic.canHaveOwner;
+    if (topic !== undefined && hasSettings(topic, marked) && !needsOwner)
       return { outcome: done, found: topic.arn };
     return { outcome: done, found: await setTopic(ceph, gateway, name, marked) };
   } catch (error) {

@@ -36,6 +36,7 @@ export const notificationHandlers: Readonly<GatewayHandlers> = {
       EndPoint,
       TopicArn: topic.arn,
       OpaqueData,
+      ...(isAtLeast(call, 19) && { Policy: topic.attributes["Policy"] ?? "" }),
     });
     const attributes = entries.map(([key, value]) =>
       element("entry", [element("key", key), element("value", value)]),

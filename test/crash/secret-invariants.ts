@@ -1,3 +1,8 @@
+import {
+  CephObjectStore,
+  isExternal,
+  joinedZoneOf,
+} from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { cephxKeyType } from "../../src/ceph/cephx-key.ts";
 import { parseKeyring } from "../../src/ceph/keyring.ts";
@@ -5,6 +10,7 @@ import { Secret } from "../../src/kube/kinds.ts";
 import type { LogFields, Logger } from "../../src/kube/logger.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
+import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { OperatorWrite } from "./operator-waist.ts";
 
 /**
@@ -85,9 +91,25 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
         JSON.stringify(shown ?? ""),
       );
     },
-    hearCommand: (command) => judge(`the words of ceph ${command.prefix}`, JSON.stringify(command)),
+    hearCommand: (command) => {
+      judge(`the words of ceph ${command.prefix}`, JSON.stringify(command));
+      // RGW logs the line of each request
+      const hasKeyInLine = command["path"] !== undefined && command["secret-key"] !== undefined;
+      if (hasKeyInLine && isOnlyZone(sim, command["store"]))
+        say(`there is a secret key in the request line of ${command.prefix}`);
+    },
     log: logger({}),
   };
+}
+
+/** Whether the store of this name runs here, and has a zone of its own. */
+function isOnlyZone({ store }: SimCluster, name: unknown): boolean {
+  return typedStore(store)
+    .list(CephObjectStore)
+    .some(
+      (each) =>
+        each.metadata.name === name && !isExternal(each) && joinedZoneOf(each) === undefined,
+    );
 }
 
 /** Everything that is in a value, errors and what caused them too. */

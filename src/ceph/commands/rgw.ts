@@ -1,5 +1,5 @@
-import type { Ceph, CephCommand } from "../ceph.ts";
-import { isCephError } from "../ceph-error.ts";
+import type { Ceph, CephCommand, S3Keys } from "../ceph.ts";
+import { CephError, isCephError } from "../ceph-error.ts";
 import { secretOptions } from "../exec/radosgw-admin.ts";
 import type { RgwUser } from "../gateway/users.ts";
 import { unlessAbsent } from "../or-undefined.ts";
@@ -181,5 +181,27 @@ export async function findUser(
     if (isCephError(error, "EINVAL") && error.words.includes("no user info saved"))
       return undefined;
     throw error;
+  }
+}
+
+/**
+ * Gives a user of the master zone a key, or replaces the secret of one. If another user has the
+ * access key, it fails like Admin Ops: with `EEXIST`, and `KeyExists` as its `refusalCode`.
+ */
+export async function createKey(
+  ceph: Ceph,
+  site: RgwSite,
+  uid: string,
+  { accessKey, secretKey }: S3Keys,
+): Promise<void> {
+  const options = { uid, "key-type": "s3", "access-key": accessKey, "secret-key": secretKey };
+  try {
+    await radosgwAdmin(ceph, "key create", site, options);
+  } catch (error) {
+    // the exit code is no errno, and the message quotes the access key
+    if (!isCephError(error) || !error.words.includes("existing S3 key")) throw error;
+    throw new CephError("EEXIST", error.prefix, "another user has this access key", {
+      answer: { code: "KeyExists" },
+    });
   }
 }

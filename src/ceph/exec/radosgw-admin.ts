@@ -27,6 +27,9 @@ export const rootPoolCheck: Readonly<CephCommand> = {
 /** Options whose values are the keys of S3 users. */
 export const secretOptions: readonly string[] = ["access-key", "secret-key"];
 
+/** Whether a key can stay off the command line. Ceph splits CEPH_ARGS at spaces. */
+export const fitsEnvironment = (key: string): boolean => !/\s/.test(key);
+
 /**
  * The command line and the additional environment for a command. Keys are in the environment, which
  * process lists do not show.
@@ -40,8 +43,7 @@ export function radosgwAdminCall(
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || value === false) continue;
     const word = value === true ? `--${name}` : `--${name}=${String(value)}`;
-    // Ceph splits CEPH_ARGS at spaces
-    (secretOptions.includes(name) && !/\s/.test(word) ? hidden : shown).push(word);
+    (secretOptions.includes(name) && fitsEnvironment(word) ? hidden : shown).push(word);
   }
   return { command: [...prefix.split(" "), ...shown], env: { CEPH_ARGS: hidden.join(" ") } };
 }

@@ -5,7 +5,7 @@ import { CephError } from "../ceph-error.ts";
 import { gatewayRefusal } from "./gateway.ts";
 import { parseXml, textOf } from "./xml.ts";
 
-/** A signed request. It contains no secret key. */
+/** A signed request. It does not contain the secret key that has signed it. */
 export interface HttpRequest extends Pick<GatewayAccess, "url" | "certificates" | "isInsecure"> {
   readonly method: string;
   /** Encoded, with the query. */

@@ -223,6 +223,8 @@ export async function changeCaps(
  * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with
  * `KeyExists` if another user has it. It is sent as a change of the user, because a zone forwards
  * only those to the master zone, and keeps requests for `?key` to itself.
+ *
+ * RGW writes given `keys` to its log, so use `createKey` wherever that works.
  */
 export async function putKey(
   ceph: Ceph,

@@ -15,6 +15,10 @@ export type StoreUserFact =
   | { readonly type: "accountMissing"; readonly account: string; readonly store: string }
   | { readonly type: "outsideAccount"; readonly account: string }
   | { readonly type: "lockedOut" }
+  /** The operator can set the keys in `spec.keys` only with a request that RGW logs. */
+  | { readonly type: "keysInLog"; readonly because: "external" | "notMaster" }
+  | { readonly type: "keyWithSpace" }
+  | { readonly type: "zoneUnknown"; readonly store: string }
   | {
       readonly type: "placeRefused";
       readonly placement: string;
@@ -47,6 +51,14 @@ export function explainStoreUser(fact: StoreUserFact): string {
       return `the user stays outside account ${fact.account}, because accountRef applies only to new users`;
     case "lockedOut":
       return "an administrator has deactivated all keys of the user, so RGW refuses the one in its Secret; activate one, or add another";
+    case "keysInLog": {
+      const store = fact.because === "external" ? "is external" : "does not serve the master zone";
+      return `the store ${store}, so the operator sends the secret keys of spec.keys in a request line, which RGW logs; set debug_rgw_access to 0 for all RGWs of the realm before you add a key, or remove spec.keys`;
+    }
+    case "keyWithSpace":
+      return "a secret key in spec.keys contains a space, so it is on the command line of radosgw-admin while the operator sets it; use a key without spaces";
+    case "zoneUnknown":
+      return `The zone of CephObjectStore ${fact.store} is not in its realm yet, so the operator cannot set spec.keys; see the status of that store`;
     case "placeRefused":
       return fact.storageClass === undefined
         ? `RGW refuses spec.defaultPlacement ${fact.placement}; name a placement that the store's zone has`

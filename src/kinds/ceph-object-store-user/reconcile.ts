@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { allowsUsersIn } from "../../api/ceph-object-store/ceph-object-store.ts";
 import {
   accountIdOf,
@@ -9,13 +10,13 @@ import {
   userSecretOf,
 } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
+import { fitsEnvironment } from "../../ceph/exec/radosgw-admin.ts";
 import { getAccount } from "../../ceph/gateway/accounts.ts";
 import { type Gateway, refusalCode } from "../../ceph/gateway/gateway.ts";
 import {
   activeKeysOf,
   changeCaps,
   keysOf,
-  putKey,
   type RgwUser,
   setUserPlacement,
   usableKeysOf,
@@ -36,18 +37,18 @@ import {
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
+import { findKeyRoute, type KeyRoute, setGivenKey } from "../../rgw/given-keys.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
 import {
   ensureRgwUser,
-  hasKeys,
   labelValue,
   markAsFound,
   revokeKeys,
   userSecret,
 } from "../../rgw/store-users.ts";
 import { capabilityChanges, wantedUser } from "./decide.ts";
-import { explainStoreUser } from "./explain.ts";
+import { explainStoreUser, type StoreUserFact } from "./explain.ts";
 import { observeUser, type SeenUser } from "./observe.ts";
 
 type World = ChildWorld<CephObjectStoreUser>;
@@ -115,7 +116,7 @@ export async function reconcileStoreUser(
   );
   if (placed === undefined) return {};
   const { found: given } = await run("given keys", () =>
-    orRefused(() => ensureGivenKeys(world, act, gateway, user)),
+    orRefused(() => ensureGivenKeys(world, act, reached, user)),
   );
   if (given === undefined) return {};
   if (
@@ -259,7 +260,7 @@ interface GivenKeys {
 async function ensureGivenKeys(
   { object, namespace, name }: World,
   act: Act,
-  gateway: Gateway,
+  reached: ReachedStore,
   user: RgwUser,
 ): Promise<StepResult<GivenKeys>> {
   const secrets = createSecretReader(act.kube, namespace, "KeysMissing");
@@ -274,9 +275,29 @@ async function ensureGivenKeys(
   }
   const outcome = secrets.outcome();
   if (!isDone({ outcome })) return { outcome };
-  for (const wanted of keys.values())
-    if (!hasKeys(user, wanted)) await putKey(act.ceph, gateway, name, wanted);
-  return { outcome, found: { keys: [...keys.values()], secrets: secrets.versions() } };
+  const found = { keys: [...keys.values()], secrets: secrets.versions() };
+  if (keys.size === 0) return { outcome, found };
+  // a key that an administrator has deactivated counts: setting it again would not activate it
+  const missing = found.keys.filter(
+    (wanted) => !keysOf(user).some((each) => isDeepStrictEqual(each, wanted)),
+  );
+  const route = await findKeyRoute(act, reached);
+  if (route === undefined) {
+    if (missing.length === 0) return { outcome, found };
+    const fact = { type: "zoneUnknown", store: reached.gateway.store } as const;
+    return { outcome: waiting("StoreNotReady", explainStoreUser(fact), recheck.slowWork) };
+  }
+  for (const each of missing)
+    await setGivenKey(act.ceph, reached, route, { uid: name, keys: each });
+  return { outcome, found, remarks: exposuresOf(route, found.keys).map(explainStoreUser) };
+}
+
+/** Where others can read keys that are set by this route. */
+function exposuresOf(route: KeyRoute, keys: readonly S3Keys[]): StoreUserFact[] {
+  if (route.type === "requestLine") return [{ type: "keysInLog", because: route.because }];
+  return keys.every(({ secretKey }) => fitsEnvironment(secretKey))
+    ? []
+    : [{ type: "keyWithSpace" }];
 }
 
 /** Removes the keys that `spec.keys` lacks. */

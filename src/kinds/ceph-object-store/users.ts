@@ -9,12 +9,11 @@ import {
 } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph, S3Keys } from "../../ceph/ceph.ts";
 import { type ConfigSetting, configDump, configSet } from "../../ceph/commands/config.ts";
-import { findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
+import { createKey, findUser, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import type { Gateway } from "../../ceph/gateway/gateway.ts";
 import {
   getUser,
   keysOf,
-  putKey,
   type RgwUser,
   removeUser,
   usableKeysOf,
@@ -164,7 +163,7 @@ export async function ensureDashboardUser(
       "display-name": dashboardUser,
       system: true,
     });
-  else if (gateway !== undefined) await putKey(ceph, gateway, dashboardUser, keys);
+  else if (gateway !== undefined) await createKey(ceph, site, dashboardUser, keys);
   return done;
 }
 

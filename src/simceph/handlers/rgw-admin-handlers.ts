@@ -76,7 +76,23 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
   "user rm": (call) => removed(dataOf(call).users, userIn(call).user_id),
   "key create": (call) => {
     const user = userIn(call);
-    return storeUser(call, { ...user, keys: [...user.keys, keyFor(call)] });
+    const key = keyFor(call);
+    const isSame = ({ access_key }: typeof key) => access_key === key.access_key;
+    if ([...dataOf(call).users.values()].some((other) => other !== user && other.keys.some(isSame)))
+      throw refuse(
+        call,
+        "EUNKNOWN",
+        `could not create key: unable to add access key, existing S3 key in RGW system:${key.access_key}`,
+      );
+    // a key that exists gets the new secret, and stays deactivated
+    const keys = [
+      ...user.keys.filter((each) => !isSame(each)),
+      { ...user.keys.find(isSame), ...key },
+    ];
+    return storeUser(call, {
+      ...user,
+      keys: keys.sort((a, b) => (a.access_key < b.access_key ? -1 : 1)),
+    });
   },
   "caps add": (call) => storeUser(call, withCaps(call, userIn(call))),
 });

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";
 import type { S3Keys } from "../../../src/ceph/ceph.ts";
 import { keysOf, type RgwUser } from "../../../src/ceph/gateway/users.ts";
+import type { KeyringEntry } from "../../../src/ceph/keyring.ts";
 import { type Pod, type Secret, secretText } from "../../../src/kube/index.ts";
 import {
   ceph,
@@ -88,6 +89,33 @@ async function removeKeys(
     { seconds: 90, everyMs: 2000 },
   );
   return { before, after: await keysOfUser(uid) };
+}
+
+/** Each key of cephx, each secret key of S3 and the dashboard's password, with whose it is. */
+async function secretsOfCluster(): Promise<Map<string, string>> {
+  const { auth_dump } = await ceph<{ auth_dump: KeyringEntry[] }>("auth", "ls");
+  const secrets = new Map(auth_dump.map(({ key, entity }) => [key, entity]));
+  for (const uid of JSON.parse(await radosgwAdmin("my-store", "user list")) as string[])
+    for (const { secretKey } of await keysOfUser(uid)) secrets.set(secretKey, `S3 user ${uid}`);
+  for (const secret of await listObjects<Secret>(namespace, "secrets"))
+    for (const field of ["password", "mon-secret"]) {
+      const text = secretText(secret, field);
+      if (text) secrets.set(text, `Secret ${secret.metadata.name}`);
+    }
+  return secrets;
+}
+
+/** Names each secret that a Pod has logged, in clear or as a part of a URL. */
+async function leaksInLogs(secrets: ReadonlyMap<string, string>): Promise<string[]> {
+  const leaks: string[] = [];
+  for (const { metadata } of await listObjects<Pod>(namespace, "pods")) {
+    const pod = metadata.name ?? "";
+    const log = await kubectl(["logs", "-n", namespace, pod, "--all-containers"]);
+    for (const [secret, whose] of secrets)
+      if (log.includes(secret) || log.includes(encodeURIComponent(secret)))
+        leaks.push(`${pod} has logged the secret of ${whose}`);
+  }
+  return leaks;
 }
 
 const rgw = "deploy/rook-ceph-rgw-my-store-a";
@@ -223,6 +251,23 @@ describe("a CephObjectStore on one node", () => {
         ]);
       };
       await eventually("only the dashboard's new key works", isReplaced, { seconds: 90 });
+    });
+
+    // no RGW has been replaced yet, so the logs cover all keys that the operator has set
+    test("has no key and no password of the cluster in the log of any Pod", async () => {
+      const given = { id: "GIVEN", key: "a-secret-key-of-the-user" };
+      const ref = (key: string) => ({ name: "given-keys", key });
+      await applySecret("given-keys", given);
+      await applyCeph(namespace, "CephObjectStoreUser", "given", {
+        store: "my-store",
+        keys: [{ accessKeyRef: ref("id"), secretKeyRef: ref("key") }],
+      });
+      await whenReady(namespace, "cephobjectstoreuser", "given");
+      const secrets = await secretsOfCluster();
+      await deleteCeph(namespace, "cephobjectstoreuser", "given");
+
+      expect([...secrets.keys()]).toContain(given.key);
+      expect(await leaksInLogs(secrets)).toEqual([]);
     });
   });
 

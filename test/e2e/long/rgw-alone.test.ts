@@ -1,7 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import { radosgwAdmin } from "../../../src/ceph/commands/rgw.ts";
-import { askGateway } from "../../../src/ceph/gateway/gateway.ts";
+import type { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
+import { createKey, radosgwAdmin } from "../../../src/ceph/commands/rgw.ts";
+import { createBucket } from "../../../src/ceph/gateway/buckets.ts";
+import { askGateway, refusalCode } from "../../../src/ceph/gateway/gateway.ts";
+import { getTopic, setTopic } from "../../../src/ceph/gateway/topics.ts";
+import { createUser, getUser, putKey } from "../../../src/ceph/gateway/users.ts";
 import { elementsOf, parseXml } from "../../../src/ceph/gateway/xml.ts";
+import type { Act } from "../../../src/reconcile/pass/pass.ts";
+import { findKeyRoute } from "../../../src/rgw/given-keys.ts";
 import { testGateway } from "../../contract/gateway.ts";
 import { bucketWithRules } from "../../contract/lifecycle.ts";
 import { testClaims } from "../support/claims-alone.ts";
@@ -19,6 +25,44 @@ describe.each([
 
   testGateway(() => alone, major);
   testClaims(() => alone);
+
+  test("logs a key that Admin Ops sets, and none that radosgw-admin sets", async () => {
+    const { ceph, gateway, exec } = alone;
+    const site = { realm: "alone", zonegroup: "alone", zone: "alone" };
+    const keys = { accessKey: "GIVEN", secretKey: "by+radosgw-admin/%41=" };
+    const store = { metadata: { name: "alone" }, spec: {} } as CephObjectStore;
+    const act = { ceph } as Act;
+    expect(await findKeyRoute(act, { store, gateway })).toEqual({ type: "radosgwAdmin", site });
+    await createUser(ceph, gateway, "given", { displayName: "given", hasKey: false });
+    await putKey(ceph, gateway, "given", { ...keys, secretKey: "by-admin-ops" });
+
+    await createKey(ceph, site, "given", keys);
+
+    expect(await getUser(ceph, gateway, "given")).toMatchObject({
+      keys: [{ access_key: keys.accessKey, secret_key: keys.secretKey }],
+    });
+    await createBucket(ceph, { ...gateway, keys }, "by-given-key");
+    const taken = createKey(ceph, site, "given", gateway.keys);
+    expect(await taken.catch(refusalCode)).toBe("KeyExists");
+    const logs = await exec("bash", "-c", "cat /var/log/ceph/*.log | grep -o 'secret-key=by.*'");
+    expect(logs).toContain("by-admin-ops");
+    expect(logs).not.toContain("radosgw-admin");
+  });
+
+  test("says whether topics can have owners, and gives one to whoever writes it", async () => {
+    const { ceph, gateway, exec } = alone;
+    const settings = { uri: "http://127.0.0.1:1", isPersistent: true, opaqueData: "", options: {} };
+    const topic = () => getTopic(ceph, gateway, "old");
+    await setTopic(ceph, gateway, "old", settings);
+    // as Ceph 18 leaves it
+    const disown = `radosgw-admin metadata get topic::old | jq '.data.owner = ""' | radosgw-admin metadata put topic::old`;
+    if (major >= 19) await exec("bash", "-c", disown);
+    expect(await topic()).toMatchObject({ owner: "", canHaveOwner: major >= 19 });
+
+    await setTopic(ceph, gateway, "old", settings);
+
+    expect((await topic())?.owner).toBe(major >= 19 ? "rgw-admin-ops-user" : "");
+  });
 
   test("expires only the objects that the rules of a claim select", async () => {
     const { ceph, gateway } = alone;

@@ -1,3 +1,4 @@
+import { passwordDigestKey } from "../../src/ceph/commands/dashboard.ts";
 import { msgr2Port } from "../../src/ceph/mon-host.ts";
 import { Secret } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
@@ -113,7 +114,7 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
     configKeys: Object.fromEntries(
       [...state.configKeys].map(([name, value]) => [
         name,
-        value.length > 200 ? "a long value" : value,
+        name === passwordDigestKey ? "a digest" : value.length > 200 ? "a long value" : value,
       ]),
     ),
     flags: {

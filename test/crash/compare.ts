@@ -33,6 +33,11 @@ export const repeatable: readonly {
     why: "Ceph tells nobody which password holds: one whose answer was lost has to be set again",
   },
   {
+    what: /^ceph config-key set key=jackdaw\/dashboard\/password-digest/,
+    times: 3,
+    why: "it goes with each attempt to create the dashboard's admin or to set its password",
+  },
+  {
     what: /^(added|deleted) PodDisruptionBudget rook-ceph\/rook-ceph-mon-pdb$/,
     faults: /^write:stale/,
     times: 1,

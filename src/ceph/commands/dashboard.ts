@@ -110,3 +110,18 @@ export async function setDashboardPassword(
     { ...options, input: password },
   );
 }
+
+/** Where the mons keep the digest of the password that the operator has last seen in its Secret. */
+export const passwordDigestKey = "jackdaw/dashboard/password-digest";
+
+/** Undefined if the operator has not recorded one yet. */
+export function getDashboardPasswordDigest(ceph: Ceph): Promise<string | undefined> {
+  return unlessAbsent(
+    ceph.command<string>({ prefix: "config-key get", key: passwordDigestKey, format: "plain" }),
+  );
+}
+
+/** The digest travels as input, which no log and no plan shows. */
+export async function setDashboardPasswordDigest(ceph: Ceph, digest: string): Promise<void> {
+  await ceph.command({ prefix: "config-key set", key: passwordDigestKey }, { input: digest });
+}

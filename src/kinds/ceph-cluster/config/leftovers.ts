@@ -1,3 +1,4 @@
+import { isUnusableModule } from "../../../api/ceph-cluster/is-unusable-module.ts";
 import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 import { type ConfigSetting, settingOwner } from "../../../ceph/commands/config.ts";
 import { sameValue } from "../../../ceph/config-value.ts";
@@ -31,6 +32,9 @@ export function leftOver(
     const owner = settingOwner(option);
     if (owner === "global" && isOfConnections(option)) return true;
     if (owner !== "mgr") return fieldOfOption(name) !== undefined;
+    // The operator disables the module rook. While Rook's option still names it as the
+    // orchestrator, every command of the module nfs fails.
+    if (name === "mgr/orchestrator/orchestrator") return isUnusableModule(value);
     const usual = resetTo.get(name);
     return (
       (usual !== undefined && !sameValue(value, usual)) ||

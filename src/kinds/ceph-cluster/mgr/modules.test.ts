@@ -7,6 +7,7 @@ import {
 } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { configDump, configSet } from "../../../ceph/commands/config.ts";
 import { Secret } from "../../../kube/index.ts";
 
 const request = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -273,4 +274,20 @@ describe("the certificate of the dashboard", () => {
     await setSpec({ ssl: false });
     await expectRemark([], "has no effect, because dashboard.ssl is false");
   });
+});
+
+test.each([
+  ["rook", []],
+  ["test_orchestrator", ["test_orchestrator"]],
+])("of the orchestrator %s, Ceph's options keep %j", async (value, kept) => {
+  const world = await createSettledWorld({
+    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
+  });
+  const name = "mgr/orchestrator/orchestrator";
+  await configSet(world.ceph.admin(), "mgr", name, value);
+
+  await world.settle();
+
+  const options = (await configDump(world.ceph.admin())).filter((each) => each.name === name);
+  expect(options.map((each) => each.value)).toEqual(kept);
 });

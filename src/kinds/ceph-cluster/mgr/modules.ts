@@ -25,11 +25,9 @@ import type { World } from "../pass/world.ts";
 import { passwordSecret } from "./build.ts";
 import { ensureCertificate, type WantedCertificate, wantedCertificate } from "./certificate.ts";
 import { explainDashboard, type RefusedModule, sayAlwaysOn, sayRefusedModule } from "./explain.ts";
+import { adminName, followPassword, recordPassword } from "./password.ts";
 
 const letters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
-
-/** The dashboard user whose password is in the Secret, as in Rook. */
-const adminName = "admin";
 
 /**
  * Ensures the mgr modules: Prometheus, the dashboard with its certificate and admin user, and the
@@ -211,7 +209,11 @@ function servesAt(
 async function admin(world: World, act: Act, connection: Ceph): Promise<boolean> {
   const key = { namespace: world.context.namespace, name: names.dashboardPassword };
   const exists = await hasDashboardUser(connection, adminName);
-  if (exists && (await act.kube.get(Secret, key)) !== undefined) return true;
+  const cached = exists ? await act.kube.get(Secret, key) : undefined;
+  if (cached !== undefined) {
+    await followPassword(world, act, secretText(cached, "password") ?? "");
+    return true;
+  }
   // set a new password only if the API server itself confirms that the Secret is missing
   const secret = await act.live.get(Secret, key);
   const kept = secretText(secret, "password") ?? "";
@@ -227,16 +229,18 @@ async function admin(world: World, act: Act, connection: Ceph): Promise<boolean>
     // the old password stays valid until the new one is saved: the Secret always contains the
     // current password
     await setDashboardPassword(connection, adminName, password, { signal });
+    await recordPassword(world, act, password);
     if (await save()) return true;
-    const theirs = await act.live.get(Secret, key);
-    await setDashboardPassword(connection, adminName, secretText(theirs, "password") ?? "", {
-      signal,
-    });
+    const theirs = secretText(await act.live.get(Secret, key), "password") ?? "";
+    await setDashboardPassword(connection, adminName, theirs, { signal });
+    await recordPassword(world, act, theirs);
     return true;
   }
   // save the password before creating the user, so that an interrupted operator continues with the
   // same one
   if (kept === "" && !(await save())) return false;
+  // the digest comes first too: without one, a later change of the Secret would only be recorded
+  await recordPassword(world, act, password);
   await createDashboardAdmin(connection, adminName, password, { signal });
   return true;
 }

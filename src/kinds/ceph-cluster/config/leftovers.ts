@@ -16,6 +16,25 @@ const resetTo: ReadonlyMap<string, string> = new Map([
   ["mgr/dashboard/PROMETHEUS_API_SSL_VERIFY", "true"],
 ]);
 
+const orchestratorOption = "mgr/orchestrator/orchestrator";
+
+/**
+ * Options that get an empty value first; `leftOver` removes them in the next pass. A running mgr
+ * notices a new value of a module's option, but not its removal.
+ *
+ * Rook names its module as the orchestrator, and the operator disables that module. Until the mgr
+ * forgets the name, every command of the module nfs fails.
+ */
+export function toEmpty(
+  wanted: readonly WantedOption[],
+  current: readonly ConfigSetting[],
+): WantedOption[] {
+  return notIn(wanted, current)
+    .filter((option) => settingOwner(option) === "mgr" && option.name === orchestratorOption)
+    .filter(({ value }) => isUnusableModule(value))
+    .map(({ name }) => ({ section: "mgr", name, value: "", mayLackModule: true }));
+}
+
 /**
  * Options that nothing requests any more and that the operator removes: those of
  * `network.connections`, those in `resetTo`, values for single daemons that would override a field,
@@ -32,9 +51,7 @@ export function leftOver(
     const owner = settingOwner(option);
     if (owner === "global" && isOfConnections(option)) return true;
     if (owner !== "mgr") return fieldOfOption(name) !== undefined;
-    // The operator disables the module rook. While Rook's option still names it as the
-    // orchestrator, every command of the module nfs fails.
-    if (name === "mgr/orchestrator/orchestrator") return isUnusableModule(value);
+    if (name === orchestratorOption) return value === "";
     const usual = resetTo.get(name);
     return (
       (usual !== undefined && !sameValue(value, usual)) ||

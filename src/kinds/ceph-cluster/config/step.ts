@@ -24,7 +24,7 @@ import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { defaultOptions } from "./default-options.ts";
 import { type ConfigProblem, explainConfig, sayOldClients } from "./explain.ts";
-import { keptOptions, leftOver } from "./leftovers.ts";
+import { keptOptions, leftOver, toEmpty } from "./leftovers.ts";
 import { secretOptions } from "./secret-options.ts";
 import { type WantedOption, wantedOptions } from "./wanted-options.ts";
 
@@ -56,7 +56,11 @@ export async function ensureConfig(
   const overridden = overriddenByMclock(requested);
   const wanted = requested.filter((option) => !overridden.includes(option));
   const defaults = defaultOptions(status, current, requested);
-  const missing = [...defaults.options, ...(await missingOptions(act.ceph, wanted, current))];
+  const missing = [
+    ...defaults.options,
+    ...toEmpty(wanted, current),
+    ...(await missingOptions(act.ceph, wanted, current)),
+  ];
   // the mons get the options of mgr modules from the active mgr
   const now = missing.filter(({ name }) => status.mgrmap.available || !name.startsWith("mgr/"));
   // in parallel, because all of them wait for the same Paxos round of the mons

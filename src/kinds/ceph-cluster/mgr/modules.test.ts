@@ -277,17 +277,21 @@ describe("the certificate of the dashboard", () => {
 });
 
 test.each([
-  ["rook", []],
-  ["test_orchestrator", ["test_orchestrator"]],
-])("of the orchestrator %s, Ceph's options keep %j", async (value, kept) => {
+  // a running mgr notices an empty value, but no removal
+  ["rook", ["config set", "config rm"], []],
+  ["test_orchestrator", [], ["test_orchestrator"]],
+])("the orchestrator %s gets the commands %j", async (value, commands, kept) => {
   const world = await createSettledWorld({
     devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
   });
   const name = "mgr/orchestrator/orchestrator";
   await configSet(world.ceph.admin(), "mgr", name, value);
+  world.ceph.clearCommands();
 
   await world.settle();
 
   const options = (await configDump(world.ceph.admin())).filter((each) => each.name === name);
   expect(options.map((each) => each.value)).toEqual(kept);
+  const changes = world.ceph.mutations().filter((each) => each["name"] === name);
+  expect(changes.map(({ prefix }) => prefix)).toEqual(commands);
 });

@@ -56,7 +56,10 @@ export interface NormalizedClusterSpec {
   dashboard: {
     enabled: boolean;
     ssl: boolean;
+    /** The port of the Service. */
     port: number;
+    /** The port on which the mgrs listen. */
+    mgrPort: number;
     urlPrefix: string;
     /** The Secret with its certificate; empty for none. */
     sslCertificateRef: string;
@@ -245,7 +248,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
     dashboard: {
       enabled: dashboard?.enabled ?? false,
       ssl,
-      port: dashboard?.port || (ssl ? 8443 : 7000),
+      ...dashboardPorts(spec),
       sslCertificateRef: dashboard?.sslCertificateRef ?? "",
       urlPrefix: dashboard?.urlPrefix ?? "",
       prometheus: {
@@ -487,4 +490,18 @@ function setOnes(
       ([name, value]) => value !== "" || name === "metadataDevice",
     ),
   );
+}
+
+/**
+ * The mgrs run as the user ceph, which usually may not bind a port below 1024. As in Rook, only the
+ * Service gets such a port, and the mgrs keep the default one unless their metrics use it.
+ */
+function dashboardPorts({ dashboard, monitoring }: CephClusterSpec): {
+  port: number;
+  mgrPort: number;
+} {
+  const usual = dashboard?.ssl === true ? 8443 : 7000;
+  const port = dashboard?.port || usual;
+  const isOnlyOfService = port < 1024 && monitoring?.port !== usual;
+  return { port, mgrPort: isOnlyOfService ? usual : port };
 }

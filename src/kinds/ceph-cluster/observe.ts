@@ -23,6 +23,7 @@ import { isOverrideUnreadable } from "../../reconcile/cluster/cluster-hazards.ts
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { actOf } from "../../reconcile/pass/pass.ts";
+import { withPresentDashboardPort } from "./mgr/dashboard-port.ts";
 import type { Act } from "./pass/act.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
 import { apps } from "./pass/names.ts";
@@ -93,8 +94,9 @@ export async function observe(
   const ceph = connection && (await askCeph(deps, seen, connection, signal));
   const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: Promise<string | undefined> | undefined;
+  const world = ceph === undefined ? seen : { ...seen, ceph };
   return {
-    world: ceph === undefined ? seen : { ...seen, ceph },
+    world: { ...world, context: { ...world.context, spec: withPresentDashboardPort(world) } },
     act: {
       ...act,
       restarts: () => (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY)),

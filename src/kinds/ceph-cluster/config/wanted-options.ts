@@ -77,7 +77,7 @@ export function wantedOptions(
     wantOfModule("dashboard/ssl", String(spec.dashboard.ssl));
     wantOfModule(
       spec.dashboard.ssl ? "dashboard/ssl_server_port" : "dashboard/server_port",
-      String(spec.dashboard.port),
+      String(spec.dashboard.mgrPort),
     );
     if (spec.dashboard.urlPrefix !== "")
       wantOfModule("dashboard/url_prefix", spec.dashboard.urlPrefix);

@@ -112,7 +112,7 @@ export function mgrDeployment(
       ports: [
         { name: "mgr", containerPort: 6800, protocol: "TCP" },
         { name: "http-metrics", containerPort: spec.monitoring.port, protocol: "TCP" },
-        { name: "dashboard", containerPort: spec.dashboard.port, protocol: "TCP" },
+        { name: "dashboard", containerPort: spec.dashboard.mgrPort, protocol: "TCP" },
       ],
       volumeMounts: [
         keyring.mount,
@@ -136,7 +136,7 @@ export function mgrMetrics(context: BuildContext): MetricsSource {
 
 /** The Service of the dashboard. */
 export function dashboardService(context: BuildContext): Service {
-  const { port, ssl } = context.spec.dashboard;
+  const { port, mgrPort, ssl } = context.spec.dashboard;
   const { annotations, labels } = userMetadata(context, "dashboard");
   return {
     apiVersion: "v1",
@@ -156,7 +156,7 @@ export function dashboardService(context: BuildContext): Service {
           name: ssl ? "https-dashboard" : "http-dashboard",
           port,
           protocol: "TCP",
-          targetPort: port,
+          targetPort: mgrPort,
         },
       ],
     },

@@ -189,10 +189,10 @@ async function dashboard(
 /** Whether a dashboard with this URL has started with the wanted port, TLS setting and prefix. */
 function servesAt(
   url: string,
-  { ssl, port, urlPrefix }: NormalizedClusterSpec["dashboard"],
+  { ssl, mgrPort, urlPrefix }: NormalizedClusterSpec["dashboard"],
 ): boolean {
   const [, origin = "", path = ""] = /^(\w+:\/\/[^/]*)(.*)$/.exec(url) ?? [];
-  if (!origin.startsWith(ssl ? "https://" : "http://") || !origin.endsWith(`:${port}`))
+  if (!origin.startsWith(ssl ? "https://" : "http://") || !origin.endsWith(`:${mgrPort}`))
     return false;
   const prefix = urlPrefix.replace(/^\/|\/$/g, "");
   if (prefix === "") return path === "/";

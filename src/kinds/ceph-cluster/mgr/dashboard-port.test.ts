@@ -1,0 +1,70 @@
+import { expect, test } from "@jest/globals";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
+import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { Service } from "../../../kube/index.ts";
+import type { World } from "../pass/world.ts";
+import { withPresentDashboardPort } from "./dashboard-port.ts";
+
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const dashboard = { enabled: true, ssl: true, port: 443 };
+const namespace = "rook-ceph";
+
+/** The ports of the Service, and the URL at which the active mgr serves. */
+async function served({ kube, ceph }: TestWorld) {
+  const service = await kube.get(Service, { namespace, name: "rook-ceph-mgr-dashboard" });
+  const { services } = (await clusterStatus(ceph.admin())).mgrmap;
+  return { ...service?.spec?.ports?.[0], url: services["dashboard"] };
+}
+
+test("only the Service gets a port below 1024", async () => {
+  const world = await createSettledWorld({ devices, spec: { dashboard } });
+  await world.clock.advance(10_000);
+
+  expect(await served(world)).toMatchObject({
+    port: 443,
+    targetPort: 8443,
+    url: expect.stringContaining(":8443/"),
+  });
+});
+
+test("mgrs that already listen on such a port keep it", async () => {
+  // with the metrics on 8443, the mgrs get the low port, as they did in earlier releases
+  const spec = { dashboard, monitoring: { port: 8443 } };
+  const world = await createSettledWorld({ devices, spec });
+  const cluster = { namespace, name: "rook-ceph" };
+
+  await world.kube.mergePatch(CephCluster, cluster, { spec: { monitoring: { port: 9283 } } });
+  await world.settle();
+  await world.clock.advance(10_000);
+
+  expect(await served(world)).toMatchObject({
+    port: 443,
+    targetPort: 443,
+    url: expect.stringContaining(":443/"),
+  });
+});
+
+const mgrWith = (containerPort: number) => ({
+  metadata: { labels: { app: "rook-ceph-mgr" } },
+  spec: { template: { spec: { containers: [{ ports: [{ name: "dashboard", containerPort }] }] } } },
+});
+const denied =
+  "Module 'dashboard' has failed: No socket could be created -- (('127.0.0.1', 443): [Errno 13] Permission denied)";
+
+test.each([
+  ["Ceph reports nothing", [443, 443], undefined, 443],
+  ["another module has failed", [443, 443], "Module 'nfs' has failed: Permission denied", 443],
+  ["the dashboard may not bind it", [443, 443], denied, 8443],
+  ["one of them has left it", [443, 8443], undefined, 8443],
+])("mgrs with the port 443, while %s", (_what, ports, message, expected) => {
+  const checks = message === undefined ? {} : { MGR_MODULE_ERROR: { summary: { message } } };
+  const world = {
+    context: { spec: withDefaults({ dashboard }) },
+    deployments: ports.map(mgrWith),
+    ceph: { status: { health: { checks } } },
+  } as unknown as World;
+
+  expect(withPresentDashboardPort(world).dashboard.mgrPort).toBe(expected);
+});

@@ -41,6 +41,11 @@ export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "labelUnreadable";
 }
 
+/** Whether an OSD gave up because no device of its node contains it. */
+export function isDiskMissing(trouble: Trouble | undefined): boolean {
+  return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "diskMissing";
+}
+
 /**
  * The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when
  * Ceph has its data elsewhere.

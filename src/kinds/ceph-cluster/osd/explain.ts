@@ -10,6 +10,7 @@ import { sayServedWithout } from "../../../reconcile/health/spare-daemons.ts";
 import { sayProblems } from "../../../reconcile/status/say-problems.ts";
 import { plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
+import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import { whyNotStop } from "../storage/why-not-stop.ts";
@@ -19,6 +20,7 @@ import { countDevices, sayNone, sayTooLarge, sayUnfulfilled } from "./explain-de
 import { explainOsdExit, isLabelUnreadable, requestCommand } from "./explain-exit.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
+import type { Sighting } from "./moved-disks.ts";
 import type { OsdFindings } from "./osd-findings.ts";
 import type { PassphraseRisk } from "./passphrase-risks.ts";
 import type { OsdHold } from "./rollout/hold.ts";
@@ -152,7 +154,7 @@ export function sayRemoved(id: number, hostname: string): string {
 }
 
 /** Why OSDs are down, and which OSDs the sentences cover. The drain step reports drained nodes. */
-function sayDown({ world, wanted, running, dump, keys }: OsdFindings): {
+function sayDown({ world, wanted, running, dump, keys, sightings }: OsdFindings): {
   told: ReadonlySet<string>;
   sentences: string[];
 } {
@@ -166,7 +168,9 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): {
         ? undefined
         : osdTrouble(world, osd, dump);
     const key = keys.get(osd.id);
-    const told = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
+    const withKey = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
+    const sighting = sightings.find((each) => each.osd.id === osd.id && each.foundOn.length > 0);
+    const told = withKey && sighting ? { ...withKey, help: helpWithSighting(sighting) } : withKey;
     return told === undefined
       ? []
       : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
@@ -176,6 +180,21 @@ function sayDown({ world, wanted, running, dump, keys }: OsdFindings): {
   );
   const told = new Set([...lost, ...troubled].map(({ id }) => `osd.${id}`));
   return { told, sentences: [...sentences, ...sayTroubles(troubled, world.now)] };
+}
+
+/** What to do about an OSD that another node has shown. It offers no removal: the disk exists. */
+function helpWithSighting({ osd, foundOn, movesTo }: Sighting): string {
+  if (movesTo !== undefined) return `its disk is on ${movesTo} now, and the OSD starts there`;
+  const place = `its disk was found on ${sayObjects(foundOn)}`;
+  if (foundOn.length > 1) return `${place}; detach it from all nodes but one`;
+  return `${place}, and the OSD starts there once an inspection of ${osd.hostname} confirms that the disk has left; if you know that ${osd.hostname} cannot reach it, delete Deployment ${names.osd(osd.id)}. Ceph then moves data`;
+}
+
+/** The event about an OSD that follows its disk; none if it stays. */
+export function tellMoved({ osd, movesTo }: Sighting): ClusterEvent[] {
+  if (movesTo === undefined) return [];
+  const message = `The disk of osd.${osd.id} has moved from node ${osd.hostname} to ${movesTo}; the OSD starts there, and Ceph moves data because the OSD changes its host in CRUSH`;
+  return [{ type: "Normal", reason: "OSDMoved", message }];
 }
 
 /** One sentence for the OSDs whose nodes are gone; its commands are for the first of them. */

@@ -18,6 +18,13 @@ import {
   prepareNode,
 } from "./devices/prepare.ts";
 import { hopelessClusters, type StoreSearch, searchStores } from "./devices/store-search.ts";
+import {
+  downOnDisks,
+  findSightings,
+  missesItsDisk,
+  type NodeAnswer,
+  type Sighting,
+} from "./moved-disks.ts";
 import type { RefusedDevice } from "./osd-findings.ts";
 import { freeIds, nodesBeingWiped } from "./reuse.ts";
 
@@ -30,6 +37,8 @@ export interface Inspection {
   readonly searches: readonly StoreSearch[];
   /** Repeated inspections and searches whose Jobs the API server rejects. */
   readonly rejected: readonly Troubled[];
+  /** The OSDs that are down, and that another node than their own has shown. */
+  readonly sightings: readonly Sighting[];
   /** Not older than the findings. */
   readonly dump: OsdMap;
   /** Whether no OSD is being created, and no id waits for one. */
@@ -38,7 +47,8 @@ export interface Inspection {
   readonly waiting: readonly Pick<PlacedOsd, "id" | "hostname">[];
 }
 
-interface InspectionInput extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse"> {
+interface InspectionInput
+  extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse" | "withoutDisk"> {
   readonly nodes: readonly StorageNode[];
   readonly deployed: readonly PlacedOsd[];
 }
@@ -58,6 +68,8 @@ export async function inspectStorage(
   const storage = nodes.filter(({ selection }) => selectsAnything(selection));
   const free = before && (await freeIds(world, act, { dump: before, deployed, storage }));
   const wiped = before && (await nodesBeingWiped(world, act, { dump: before, deployed }));
+  const down = before === undefined ? [] : downOnDisks(world, deployed, before);
+  const withoutDisk = down.filter((osd) => before && missesItsDisk(world, osd, before));
   const looks = await mapSomeAtOnce(nodes, async (node) => {
     const own = wiped?.has(node.hostname)
       ? { isConfigured: false, reuse: undefined }
@@ -67,18 +79,26 @@ export async function inspectStorage(
       preparation: await prepareNode(
         world,
         act,
-        { ...settings, kept, hopeless, ...own },
+        { ...settings, kept, hopeless, withoutDisk, ...own },
         node,
         deployed,
       ),
     };
   });
   const claims = await ensureClaims(world, act, { ...settings, reuse: free?.onClaim }, deployed);
+  const sightings =
+    before === undefined
+      ? []
+      : await findSightings(world, act, { down, answers: answersOf(looks), dump: before });
+  const outdated = new Set(sightings.flatMap((each) => each.outdated));
   const notRepeated = settings.isConfigured
     ? await lookAgain(
         world,
         act,
-        looks.flatMap(({ node, preparation }) => (wiped?.has(node.hostname) ? [] : [preparation])),
+        looks.flatMap(({ node, preparation }) => {
+          if (wiped?.has(node.hostname)) return [];
+          return outdated.has(node.hostname) ? asDue(preparation, world.now) : preparation;
+        }),
       )
     : [];
   if (before === undefined) return undefined;
@@ -106,6 +126,7 @@ export async function inspectStorage(
     claims,
     kept,
     searches,
+    sightings,
     rejected,
     isWhole,
     waiting,
@@ -113,10 +134,33 @@ export async function inspectStorage(
   };
 }
 
+function answersOf(looks: Inspection["looks"]): NodeAnswer[] {
+  return looks.flatMap(({ node: { hostname }, preparation: each }) =>
+    each.state === "prepared" && each.findings !== undefined
+      ? [{ hostname, findings: each.findings, startedAt: each.startedAt ?? 0 }]
+      : [],
+  );
+}
+
+/**
+ * Milliseconds between two inspections of a node whose answer is outdated. If the clock of the mons
+ * is ahead, each new answer seems outdated too.
+ */
+const outdatedAgainMs = 60_000;
+
+/** The preparation with its next inspection as due. */
+function asDue(preparation: Preparation, now: number): Preparation {
+  if (preparation.state !== "prepared" || preparation.next === undefined) return preparation;
+  const isRecent = now - (preparation.findings?.at ?? 0) < outdatedAgainMs;
+  return isRecent ? preparation : { ...preparation, again: preparation.next };
+}
+
 /** What the inspection of devices gave. */
 interface Inspected {
   readonly found: readonly PlacedOsd[];
   readonly refused: readonly RefusedDevice[];
+  /** When a node was inspected, in milliseconds since 1970. */
+  readonly at?: number;
 }
 
 /**
@@ -129,7 +173,10 @@ interface Known {
   readonly isStaying: (osd: { readonly id: number }) => boolean;
 }
 
-/** The OSDs and the refused devices of all nodes and claims. */
+/**
+ * The OSDs and the refused devices of all nodes and claims. If several nodes show an OSD, the one
+ * with the latest answer comes last.
+ */
 export async function foundOsds(
   act: Act,
   { looks, claims }: Inspection,
@@ -150,7 +197,7 @@ export async function foundOsds(
     ...claims.looks.map((look) => onClaim(look, dump)),
   ];
   return {
-    found: all.flatMap((each) => each.found),
+    found: all.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0)).flatMap((each) => each.found),
     refused: withLostOsds(
       all.flatMap((each) => each.refused),
       dump,
@@ -279,7 +326,7 @@ function placed(
       ];
     },
   );
-  return { found, refused };
+  return { found, refused, at: findings.at };
 }
 
 /**

@@ -10,6 +10,7 @@ import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import type { KeyFinding } from "./keys/keys.ts";
+import type { Sighting } from "./moved-disks.ts";
 import type { Removals } from "./removal/progress.ts";
 import type { OsdHold } from "./rollout/hold.ts";
 
@@ -40,6 +41,8 @@ export interface OsdFindings {
   readonly refused: readonly RefusedDevice[];
   /** The other clusters whose OSDs must not be wiped. */
   readonly kept: OthersKept;
+  /** The OSDs that are down, and that another node than their own has shown. */
+  readonly sightings: readonly Sighting[];
   readonly wanted: readonly PlacedOsd[];
   readonly running: readonly PlacedOsd[];
   /**

@@ -9,6 +9,7 @@ import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
 import { blocked, done, notYet } from "../pass/outcome.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
+import type { ClusterEvent } from "../pass/reasons.ts";
 import type { DaemonInputs } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
@@ -19,7 +20,14 @@ import { locateOsds } from "./crush/locate-osds.ts";
 import { overweightOsds, placePortableHosts } from "./crush/misplaced.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
 import { remarksOf } from "./devices/prepare.ts";
-import { explainOut, explainPlaces, explainRisks, explainSets, sayKeyStore } from "./explain.ts";
+import {
+  explainOut,
+  explainPlaces,
+  explainRisks,
+  explainSets,
+  sayKeyStore,
+  tellMoved,
+} from "./explain.ts";
 import {
   explainLostStore,
   explainSpared,
@@ -33,6 +41,7 @@ import { foundOsds, inspectStorage } from "./inspect.ts";
 import { mayHaveMoved } from "./is-node-gone.ts";
 import { ensureOsdKeys } from "./keys/keys.ts";
 import { maintainOsds } from "./maintain.ts";
+import { notFound, type Sighting } from "./moved-disks.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
 import { copiesWithout, outOsds, withoutDeadDisks } from "./out-osds.ts";
 import { type PassphraseRisk, passphraseLocks, passphraseRisks } from "./passphrase-risks.ts";
@@ -98,7 +107,7 @@ export async function ensureOsds(
   });
   if (inspected === undefined) return { outcome: notYet };
 
-  const { looks, claims, kept, dump } = inspected;
+  const { looks, claims, kept, dump, sightings } = inspected;
   const removals = await removeOsds(world, act, {
     ...inspected,
     context,
@@ -114,7 +123,7 @@ export async function ensureOsds(
   });
   if (areMany(existing)) await letOthersRun();
   const { found, refused: unused } = await foundOsds(act, inspected, { dump, existing, isStaying });
-  const osds = merge(world, { dump, existing, found }).map((osd) =>
+  const osds = merge(world, { dump, existing, found, sightings }).map((osd) =>
     withSizeOfClaim(osd, claims.sizes),
   );
   const wanted = await withOwnResources(
@@ -152,6 +161,7 @@ export async function ensureOsds(
     removals,
     refused,
     kept,
+    sightings,
     wanted,
     running,
     out,
@@ -165,11 +175,11 @@ export async function ensureOsds(
     isDue: mgrsAreDone,
   };
   const isUpdated = rollout.held === undefined && rollout.progress === undefined;
-  await removeDeadOsds(world, act, { existing, dump, isUpdated });
+  await removeDeadOsds(world, act, { existing: notFound(existing, sightings), dump, isUpdated });
   return {
     outcome: outcomeOfOsds(findings),
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
-    notes: refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
+    notes: eventsOf(findings),
     warnings: [
       ...(findings.copies === "complete" ? explainOut(findings) : []),
       ...explainLostStore(refused),
@@ -191,6 +201,14 @@ export async function ensureOsds(
       ...sayRatios(world, dump),
     ],
   };
+}
+
+function eventsOf({ world, refused, wanted, sightings }: OsdFindings): ClusterEvent[] {
+  const managed = sightings.filter(({ osd }) => !world.unmanaged.has(`osd.${osd.id}`));
+  return [
+    ...refused.filter((device) => isNews(world, device, wanted.length)).map(tellRefused),
+    ...managed.flatMap(tellMoved),
+  ];
 }
 
 /** Names the OSDs whose encryption differs from the spec, and that no migration will change. */
@@ -251,7 +269,7 @@ export function checkKeyStore({ context: { spec } }: World): StepResult<never> {
 /**
  * Merges all OSDs without duplicates: an existing Deployment is authoritative, and found OSDs are
  * added. If the Deployment's node is gone, an OSD that is down continues on the node that has its
- * disk now.
+ * disk now. If the node still exists, `judgeSighting` has decided that.
  */
 function merge(
   world: World,
@@ -259,10 +277,12 @@ function merge(
     dump,
     existing,
     found,
+    sightings,
   }: {
     readonly dump: OsdMap;
     readonly existing: readonly PlacedOsd[];
     readonly found: readonly PlacedOsd[];
+    readonly sightings: readonly Sighting[];
   },
 ): PlacedOsd[] {
   const all = new Map(found.map((osd) => [osd.id, osd]));
@@ -271,7 +291,9 @@ function merge(
     // one that is up still runs on a node that Kubernetes has forgotten, and two nodes can reach
     // its disk
     const isUp = withOsdId(dump.osds, osd.id).some(({ up }) => up === 1);
-    const hasMoved = here?.uuid === osd.uuid && !isUp && mayHaveMoved(world, osd);
+    const movesTo = sightings.find((each) => each.osd.id === osd.id)?.movesTo;
+    const hasMoved =
+      here?.uuid === osd.uuid && !isUp && (mayHaveMoved(world, osd) || here.hostname === movesTo);
     all.set(osd.id, hasMoved ? { ...osd, hostname: here.hostname, device: here.device } : osd);
   }
   return [...all.values()].sort((a, b) => a.id - b.id);

@@ -261,6 +261,11 @@ export const clusterEvents = {
     meaning: "the operator destroyed an OSD on request, and wiped its disk or deleted its claims",
     helps: "swap the disk",
   },
+  OSDMoved: {
+    type: "Normal",
+    meaning: "the operator starts an OSD on the node that has its disk now, and Ceph moves data",
+    helps: "wait until Ceph has moved the data",
+  },
   OSDRemoved: {
     type: "Warning",
     meaning: "the operator removed a dead OSD, because `removeOSDsIfOutAndSafeToRemove` is set",

@@ -4,6 +4,18 @@ import { inFile } from "../in-file.mjs";
  * The guards before a write to a disk or a host, the end of an OSD, and the loss of a passphrase.
  */
 export const mutants = [
+  ...inFile(
+    "src/kinds/ceph-cluster/osd/moved-disks.ts",
+    "src/kinds/ceph-cluster/osd/moved-disks.test.ts",
+    [
+      ["moves-to-one-of-two", "stays if", "others.length === 1 && foundOn", "foundOn"],
+      ["moves-by-an-old-answer", "stays if", "own.isCurrent && ", ""],
+      ["moves-from-a-node-that-has-it", "stays if", "!shows(own, osd) && ", ""],
+      ["moves-past-a-skipped-disk", "stays if", " && isWhole(own.findings)", ""],
+      ["moves-without-the-pod", "stays if", "hasLeft && isMissedByPod", "hasLeft"],
+      ["purges-a-found-osd", "not removed as dead", "!found.includes(id)", "true"],
+    ],
+  ),
   {
     name: "wipes-the-osd-of-another-cluster",
     what: "the clean-up of a cluster wipes every OSD of the host",

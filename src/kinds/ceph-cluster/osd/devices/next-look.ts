@@ -30,7 +30,8 @@ const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
  * because no event reports new disks, and after a reboot. If it names devices: only while some of
  * them cannot be used, or contained an OSD that was removed since: its disk may have been replaced;
  * and while an OSD's node is gone: its disk may be here now. Earlier if the creation of an OSD
- * failed, or an id waits for a disk.
+ * failed, or an id waits for a disk. While an OSD of another node misses its disk, a node with
+ * named devices is also inspected as often as any other.
  */
 export function isLookDue(input: {
   readonly node: Stored<Node>;
@@ -41,6 +42,8 @@ export function isLookDue(input: {
   readonly findings: Findings;
   /** The OSDs with a Deployment, on all nodes. */
   readonly osds: readonly PlacedOsd[];
+  /** Those of them whose Pods miss their disks. */
+  readonly withoutDisk?: readonly PlacedOsd[];
   /** Milliseconds between two inspections; 0: no periodic inspection. */
   readonly intervalMs: number;
   readonly now: number;
@@ -49,13 +52,12 @@ export function isLookDue(input: {
   const age = now - findings.at;
   const isSoon = age > refusedAgainMs;
   if (isSoon && reuseOf(job).length > 0) return true;
-  if (selection.devices.length > 0)
-    return (
-      isSoon &&
-      (findings.refused.length + findings.more > 0 ||
-        isOsdGone(input) ||
-        mayAnyHaveMoved(input, osds))
-    );
+  if (selection.devices.length > 0) {
+    const hasRefused = findings.refused.length + findings.more > 0;
+    if (isSoon && (hasRefused || isOsdGone(input) || mayAnyHaveMoved(input, osds))) return true;
+    const mayHaveDisk = input.withoutDisk?.some(({ hostname }) => hostname !== hostnameOf(node));
+    if (mayHaveDisk !== true) return false;
+  }
   if (isSoon && findings.refused.some(({ refusal }) => failures.has(refusal.code))) return true;
   const before = job.metadata.annotations?.[bootIdAnnotation];
   const bootId = node.status?.nodeInfo?.bootID;

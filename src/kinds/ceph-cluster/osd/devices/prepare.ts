@@ -43,11 +43,14 @@ import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./p
 export type Preparation =
   /**
    * `again`: the next Job that is due while the findings are still valid; `remarks`: what to report
-   * about such a Job.
+   * about such a Job. `next`: that Job whether it is due or not, unless one is under way.
+   * `startedAt`: when the Job with the findings was created.
    */
   | {
       state: "prepared";
       findings: Findings | undefined;
+      startedAt?: number;
+      next?: Named<Job> | undefined;
       again?: Named<Job>;
       remarks?: readonly string[];
     }
@@ -76,6 +79,8 @@ export interface PrepareSettings {
    * keeps its own.
    */
   readonly reuse: readonly number[] | undefined;
+  /** The OSDs whose Pods miss their disks, which may be on any node now. */
+  readonly withoutDisk?: readonly PlacedOsd[];
 }
 
 /** A Job with the current request, and its answer. */
@@ -92,7 +97,16 @@ interface Look {
 export async function prepareNode(
   world: World,
   act: Act,
-  { daemons, image, keyType, kept, hopeless, isConfigured, reuse }: PrepareSettings,
+  {
+    daemons,
+    image,
+    keyType,
+    kept,
+    hopeless,
+    isConfigured,
+    reuse,
+    withoutDisk = [],
+  }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
 ): Promise<Preparation> {
@@ -134,21 +148,34 @@ export async function prepareNode(
     for (const look of looks.slice(latest + 1)) await removeJob(act, look.job);
     const remarks =
       latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
-    const next = job.metadata.name === jobNames[0] ? second : first;
+    const following = job.metadata.name === jobNames[0] ? second : first;
+    const next = latest === 0 && others.length === 0 ? following : undefined;
     const { nodes, deviceIntervalMs: intervalMs } = world;
     const isDue =
-      latest === 0 &&
-      others.length === 0 &&
-      isLookDue({ node, nodes, selection, job, findings, osds, intervalMs, now: world.now });
+      next !== undefined &&
+      isLookDue({
+        node,
+        nodes,
+        selection,
+        job,
+        findings,
+        osds,
+        withoutDisk,
+        intervalMs,
+        now: world.now,
+      });
     return {
       state: "prepared",
       findings,
       remarks,
-      ...(isDue && next !== undefined ? { again: next } : {}),
+      startedAt: Date.parse(job.metadata.creationTimestamp),
+      next,
+      ...(isDue ? { again: next } : {}),
     };
   }
   const [current] = looks;
-  const isNeedless = asked.reuse.length === 0 && hasNothingToFind(world, storage, osds);
+  const isNeedless =
+    asked.reuse.length === 0 && withoutDisk.length === 0 && hasNothingToFind(world, storage, osds);
   if (current !== undefined && !(isNeedless && isComplete(current.job)))
     return followJob(world, act, current.job);
   if (current === undefined && others.length > 0) return { state: "preparing", hasStarted: true };

@@ -111,11 +111,11 @@ function whatIsKept(sim: SimCluster, state: SimState, mask: Mask): Readonly<Reco
         sayS3Key(state, value) ?? value,
       ]),
     ),
+    // the digest is of a random password; `dashboard` shows whether Ceph has that password
     configKeys: Object.fromEntries(
-      [...state.configKeys].map(([name, value]) => [
-        name,
-        name === passwordDigestKey ? "a digest" : value.length > 200 ? "a long value" : value,
-      ]),
+      [...state.configKeys]
+        .filter(([name]) => name !== passwordDigestKey)
+        .map(([name, value]) => [name, value.length > 200 ? "a long value" : value]),
     ),
     flags: {
       osds: [...state.osdFlags].sort(),

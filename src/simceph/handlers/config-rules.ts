@@ -44,6 +44,8 @@ export function parseSetting(call: SimCall, name: string, value: string): string
   if (option.isElsewhere)
     throw refuse(call, "EINVAL", `${name} is special and cannot be stored by the mon`);
   const parsed = parseValue(option, value);
+  // the mons do not check a value that is forced
+  if ("why" in parsed && call.command["force"] === true) return value;
   if ("why" in parsed) throw refuse(call, "EINVAL", `error parsing value: ${parsed.why}`);
   return parsed.value;
 }

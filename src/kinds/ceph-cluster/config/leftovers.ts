@@ -20,7 +20,8 @@ const orchestratorOption = "mgr/orchestrator/orchestrator";
 
 /**
  * Options that get an empty value first; `leftOver` removes them in the next pass. A running mgr
- * notices a new value of a module's option, but not its removal.
+ * notices a new value of a module's option, but not its removal. The mons take an empty value only
+ * by force.
  *
  * Rook names its module as the orchestrator, and the operator disables that module. Until the mgr
  * forgets the name, every command of the module nfs fails.
@@ -32,7 +33,7 @@ export function toEmpty(
   return notIn(wanted, current)
     .filter((option) => settingOwner(option) === "mgr" && option.name === orchestratorOption)
     .filter(({ value }) => isUnusableModule(value))
-    .map(({ name }) => ({ section: "mgr", name, value: "", mayLackModule: true }));
+    .map(({ name }) => ({ section: "mgr", name, value: "", isForced: true }));
 }
 
 /**

@@ -288,7 +288,8 @@ test.each([
   await configSet(world.ceph.admin(), "mgr", name, value);
   world.ceph.clearCommands();
 
-  await world.settle();
+  await world.reconcile(request);
+  await world.reconcile(request);
 
   const options = (await configDump(world.ceph.admin())).filter((each) => each.name === name);
   expect(options.map((each) => each.value)).toEqual(kept);

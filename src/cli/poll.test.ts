@@ -43,3 +43,12 @@ test("returns what it saw last when the signal is aborted", async () => {
 
   expect(looks).toEqual([0]);
 });
+
+test("does not take a step of the wall clock for time that has passed", async () => {
+  const { clock, look, looks } = scene(0);
+  const stepping = { ...clock, monotonic: () => clock.now(), now: () => looks.length * 3_600_000 };
+
+  await poll(stepping, { look, isDone: () => false, pauseMs: 100, timeoutMs: 200 });
+
+  expect(looks).toEqual([0, 100, 200]);
+});

@@ -1,4 +1,4 @@
-import type { Clock } from "../kube/index.ts";
+import { type Clock, monotonicMs } from "../kube/index.ts";
 
 export interface Polling<T> {
   readonly look: () => Promise<T>;
@@ -17,13 +17,13 @@ export interface Polling<T> {
  */
 export async function poll<T>(clock: Clock, polling: Polling<T>): Promise<T> {
   const { look, isDone, pauseMs, timeoutMs = Infinity, signal } = polling;
-  const deadline = clock.now() + timeoutMs;
+  const deadline = monotonicMs(clock) + timeoutMs;
   for (;;) {
-    const began = clock.now();
+    const began = monotonicMs(clock);
     const seen = await look();
-    const leftMs = deadline - clock.now();
+    const leftMs = deadline - monotonicMs(clock);
     if (isDone(seen) || leftMs <= 0) return seen;
-    const pause = typeof pauseMs === "number" ? pauseMs : pauseMs(clock.now() - began);
+    const pause = typeof pauseMs === "number" ? pauseMs : pauseMs(monotonicMs(clock) - began);
     try {
       await clock.sleep(Math.min(leftMs, pause), signal);
     } catch (error) {

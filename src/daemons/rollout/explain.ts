@@ -58,7 +58,7 @@ export function sayProgress({ done, of, label }: Progress): string {
   return `${done} of ${of}${label === undefined ? "" : ` at ${sayLabel(label)}`}`;
 }
 
-/** `osd.3, osd.4 and 5 more are being changed`; empty if no daemon is. */
+/** `osd.3 and osd.4 are being changed`; empty if no daemon is. */
 export function sayMoving({ moving }: { readonly moving: readonly string[] }): string {
   if (moving.length === 0) return "";
   return `${sayAre(moving)} being changed`;

@@ -1,7 +1,7 @@
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
 import type { TakeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
-import { plural, sayObjects } from "../../text.ts";
+import { sayAre, sayObjects } from "../../text.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */
@@ -18,7 +18,7 @@ export function sayUnmanaged(unmanaged: ReadonlySet<string>): string[] {
   const daemons = [...unmanaged].sort();
   if (daemons.length === 0) return [];
   return [
-    `${daemons.join(", ")} ${plural(daemons.length, "is", "are")} not reconciled (label ${doNotReconcileLabel})`,
+    `${sayAre(daemons)} not reconciled (label ${doNotReconcileLabel})`,
   ];
 }
 

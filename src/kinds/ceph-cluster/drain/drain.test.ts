@@ -366,7 +366,7 @@ describe("the report about a drain", () => {
         monsOut: new Map([["node2", ["b"]]]),
       },
       [
-        "node2 is cordoned: osd.1, osd.2, osd.3, osd.4 and 2 more are down (since 12:04:31Z), osd.7 is down or about to be, mon.b is out of quorum",
+        "node2 is cordoned: osd.1, osd.2, osd.3 and 3 more are down (since 12:04:31Z), osd.7 is down or about to be, mon.b is out of quorum",
       ],
     ],
     [

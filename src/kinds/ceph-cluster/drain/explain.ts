@@ -1,3 +1,4 @@
+import { sayAre } from "../../../text.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
@@ -143,9 +144,7 @@ function sayOsds(away: readonly OsdOutage[]): string[] {
 
 function list(osds: readonly OsdOutage[]): string {
   const ids = osds.map(({ id }) => id).sort((a, b) => a - b);
-  const shown = ids.slice(0, 4).map((id) => `osd.${id}`);
-  const more = ids.length - shown.length;
-  return `${[...shown, ...(more > 0 ? [`${more} more`] : [])].join(", ").replace(/, ([^,]*)$/, " and $1")} ${plural(ids.length, "is", "are")} down`;
+  return `${sayAre(ids.map((id) => `osd.${id}`))} down`;
 }
 
 /** What happens to the data, as far as it is known. */

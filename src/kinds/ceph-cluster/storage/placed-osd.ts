@@ -115,7 +115,7 @@ function storageOf(
   const { labels = {} } = deployment.metadata;
   const path = env("ROOK_BLOCK_PATH");
   const names = claimNamesOf(deployment);
-  const store = (labels["osd-store"] || undefined) ?? "bluestore";
+  const store = labels["osd-store"] || "bluestore";
   // older Deployments of Rook lack the label
   const isEncrypted =
     labels["encrypted"] === "true" ||

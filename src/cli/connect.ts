@@ -1,4 +1,4 @@
-import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../api/if-installed.ts";
 import type { Ceph, CephConnector, CephIdentity } from "../ceph/ceph.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
@@ -132,6 +132,19 @@ export async function identityIn(
       labels: { rook_cluster: namespace },
     }),
   );
+}
+
+/**
+ * For a command that runs Ceph's programs in a mon's Pod.
+ *
+ * @throws SettingsError if the cluster is external
+ */
+export async function refuseExternal(kube: KubeReader, namespace: string): Promise<void> {
+  const clusters = (await unlessKubeError(kube.list(CephCluster, { namespace }))) ?? [];
+  if (clusters.some(isExternal))
+    throw new SettingsError(
+      `the cluster in namespace ${namespace} is external, and this command needs a mon's Pod; run Ceph's programs on the provider`,
+    );
 }
 
 /**

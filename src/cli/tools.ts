@@ -1,7 +1,7 @@
 import { runningMonPods } from "../ceph/exec/mon-pods.ts";
 import { toolCommand, toolRequest } from "../ceph/exec/tool-call.ts";
 import { createExecSessions, isDnsLabel, isKubeError } from "../kube/index.ts";
-import { chooseNamespace, identityIn, withKubernetes } from "./connect.ts";
+import { chooseNamespace, identityIn, refuseExternal, withKubernetes } from "./connect.ts";
 import { quoteArgument, SettingsError, type Texts } from "./read-flags.ts";
 
 const tools: readonly string[] = ["ceph", "rbd", "rados", "radosgw-admin"];
@@ -50,6 +50,7 @@ export async function runTool(
       identityIn(kube, namespace),
       runningMonPods(kube, namespace),
     ]);
+    if (pod === undefined) await refuseExternal(kube, namespace);
     if (identity === undefined)
       throw new SettingsError(`namespace ${namespace} has no Ceph cluster; name another with -n`);
     if (pod === undefined)

@@ -1,12 +1,17 @@
 import { pgsUnknown } from "../reconcile/health/step.ts";
 import { blocked, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
-import { sayObstacle, sayTrouble } from "./explain.ts";
+import { sayAwaitsOsds, sayObstacle, sayTrouble } from "./explain.ts";
 import type { CreationObstacle } from "./plan-creation.ts";
 import type { SettingsObstacle } from "./plan-settings.ts";
 import type { PoolTrouble } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
 
 type Outcome = StepOutcome<PoolReason>;
+
+/** While a new cluster gets its OSDs, a lack of them is no reason to change the pool's spec. */
+interface ClusterStage {
+  readonly isCreatingOsds?: boolean;
+}
 
 /**
  * The outcome for a pool that does not serve as it should. `remarks`: accepted differences from its
@@ -16,6 +21,7 @@ export function outcomeOfTrouble(
   pool: string,
   trouble: PoolTrouble,
   remarks: readonly string[] = [],
+  { isCreatingOsds = false }: ClusterStage = {},
 ): Outcome {
   if (trouble.type === "pgsUnknown") return pgsUnknown();
   const message = sayTrouble(pool, trouble, remarks);
@@ -31,6 +37,8 @@ export function outcomeOfTrouble(
     case "unplaced":
       return blocked("NotEnoughDomains", message, recheck.repair);
     case "tooFewDomains":
+      if (isCreatingOsds)
+        return waiting("NotEnoughDomains", sayAwaitsOsds(pool, trouble), recheck.slowWork);
       return trouble.isComing
         ? waiting("NotEnoughDomains", message, recheck.slowWork)
         : blocked("NotEnoughDomains", message, recheck.repair);
@@ -48,8 +56,11 @@ export function outcomeOfTrouble(
 export function outcomeOfObstacle(
   pool: string,
   obstacle: CreationObstacle | SettingsObstacle,
+  { isCreatingOsds = false }: ClusterStage = {},
 ): Outcome {
-  const message = sayObstacle(pool, obstacle);
+  const lacksOsds = obstacle.type === "rootMissing" || obstacle.type === "classMissing";
+  const message =
+    isCreatingOsds && lacksOsds ? sayAwaitsOsds(pool, obstacle) : sayObstacle(pool, obstacle);
   switch (obstacle.type) {
     case "typeMissing":
     case "subTypeMissing":

@@ -38,6 +38,8 @@ export interface PoolPass extends Pick<Act, "ceph" | "record"> {
   readonly now: number;
   /** The cluster is new: OSDs will probably add what is missing in CRUSH. */
   readonly isForming: boolean;
+  /** Whether the operator is still on its way to the first OSDs of such a cluster. */
+  readonly isCreatingOsds?: boolean;
   /** Set in a stretch cluster. */
   readonly stretch?: Stretch | undefined;
 }
@@ -86,7 +88,7 @@ export async function ensurePool(
   if (view.pool === undefined) {
     const creation = planCreation(view, wanted, pass.isForming);
     if (creation.state === "obstacle")
-      return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle), ...absent };
+      return { outcome: outcomeOfObstacle(wanted.name, creation.obstacle, pass), ...absent };
     for (const action of creation.actions) await perform(ceph, wanted.name, action);
     view = await lookAtPool(ceph, wanted);
   }
@@ -112,7 +114,7 @@ export async function ensurePool(
     ? shortage(pass, view, pool, wanted)
     : await unplaced(pass, pool, rule);
   const explained = (trouble: PoolTrouble | undefined) =>
-    trouble && outcomeOfTrouble(wanted.name, trouble, remarks);
+    trouble && outcomeOfTrouble(wanted.name, trouble, remarks, pass);
   const idle = await service(pass, pool);
   const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle)];
   return {

@@ -45,6 +45,21 @@ export function sayTrouble(
   }
 }
 
+/** For a pool that lacks OSDs while a new cluster is still creating them. */
+export function sayAwaitsOsds(
+  pool: string,
+  lack: Extract<
+    PoolTrouble | CreationObstacle,
+    { type: "tooFewDomains" | "rootMissing" | "classMissing" }
+  >,
+): string {
+  const waits = "it waits for the OSDs that the CephCluster is still creating";
+  if (lack.type === "tooFewDomains")
+    return `${sayNeeds(pool, lack)}, and has ${lack.has} so far; ${waits}`;
+  const ofClass = lack.type === "classMissing" ? ` of class ${visible(lack.deviceClass)}` : "";
+  return `Pool ${pool} needs OSDs${ofClass} under root ${visible(lack.root)}; ${waits}`;
+}
+
 /** Explains an obstacle of this pool with a remedy. */
 export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsObstacle): string {
   switch (obstacle.type) {

@@ -14,13 +14,16 @@ export function poolPassOf(
   { cluster, now, ceph: { status } }: ChildWorld,
   { ceph, record }: Act,
 ): PoolPass {
+  const isForming = now - Date.parse(cluster.metadata.creationTimestamp) < formingMs;
+  const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready");
   return {
     ceph,
     record,
     status,
     now,
     stretch: stretchOf(cluster.spec.mon),
-    isForming: now - Date.parse(cluster.metadata.creationTimestamp) < formingMs,
+    isForming,
+    isCreatingOsds: isForming && /^(Starting|Preparing)/.test(ready?.reason ?? ""),
   };
 }
 

@@ -4,19 +4,24 @@ import type { Meanings } from "../reconcile/status/meanings.ts";
 /** Condition reasons of every kind with pools. */
 export const poolReasons = {
   CrushRootMissing: {
+    isInSpec: true,
     meaning: "the pool's CRUSH root does not exist in Ceph's CRUSH map",
     helps: "correct `crushRoot`, or add OSDs with that root",
   },
   CrushFailureDomainMissing: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "the failure domain is not a bucket type of Ceph's CRUSH map, or the sub-domain is not a smaller type",
     helps: "correct `failureDomain` or `replicated.subFailureDomain`: osd, host, rack, zone …",
   },
   DeviceClassMissing: {
+    isInSpec: true,
     meaning: "no OSD under the pool's CRUSH root has the device class",
     helps: "correct `deviceClass`, or add such devices",
   },
   NotEnoughDomains: {
+    isInSpec: true,
     meaning:
       "the pool needs more failure domains with OSDs than exist: it has less redundancy than requested, or clients cannot write; or its custom CRUSH rule finds too few OSDs",
     helps:
@@ -27,6 +32,8 @@ export const poolReasons = {
     helps: "revert the spec, or create a new pool and move the data",
   },
   PoolSizeUnsafe: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "the pool's CRUSH rule puts several copies into each failure domain, and the smaller size would leave all copies in one",
     helps: "revert `replicated.size`, or give the pool a rule with one copy in each failure domain",
@@ -41,6 +48,8 @@ export const poolReasons = {
     helps: "choose another name, or set `application` to the pool's application",
   },
   ParametersRefused: {
+    severity: "fault",
+    isInSpec: true,
     meaning: "Ceph rejects a setting of the pool; the message contains Ceph's error",
     helps: "correct or remove the setting; the operator applies the others",
   },

@@ -4,8 +4,8 @@
 import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import type { Status } from "../../src/cli/status/decide.ts";
+import { examine } from "../../src/cli/status/examine.ts";
 import type { Sources } from "../../src/cli/status/look.ts";
-import { observe } from "../../src/cli/status/observe.ts";
 import { Driver } from "../../src/csi/observe/drivers.ts";
 import {
   CustomResourceDefinition,
@@ -111,7 +111,9 @@ function objectMakers(kube: Kube, timeAt: (seconds: number) => string) {
         metadata: keyOf(`shop/${name}`),
         spec,
       });
-      return setStatus(kube, Pod, pod, { phase, containerStatuses: [{ name: "main", state }] });
+      const conditions = phase === "Running" ? [{ type: "Ready", status: "True" }] : [];
+      const containerStatuses = [{ name: "main", state }];
+      return setStatus(kube, Pod, pod, { phase, conditions, containerStatuses });
     },
     /** A Pod of a driver, which is ready unless it has this state. */
     addDriverPod: async (app: string, nodeName: string | undefined, state?: object) => {
@@ -201,7 +203,7 @@ export async function applicationScene() {
     /** Runs the command so many seconds after the start. */
     look: async (seconds = 600, more: Partial<Sources> = {}) =>
       decideChecked(
-        await observe({
+        await examine({
           kube,
           connector: world.ceph,
           clock: { now: () => start + seconds * 1000 },

@@ -1,6 +1,5 @@
-import { decide, type Status } from "../../src/cli/status/decide.ts";
+import { decide, type Examined, type Status } from "../../src/cli/status/decide.ts";
 import { factsOf, finders } from "../../src/cli/status/finders.ts";
-import type { Observed } from "../../src/cli/status/observe.ts";
 import type { Problem } from "../../src/cli/status/problem.ts";
 
 /**
@@ -8,7 +7,7 @@ import type { Problem } from "../../src/cli/status/problem.ts";
  *
  * @throws Error if a problem has a topic that its finder does not declare
  */
-export function decideChecked(seen: Observed, access?: Parameters<typeof decide>[1]): Status {
+export function decideChecked(seen: Examined, access?: Parameters<typeof decide>[1]): Status {
   const facts = factsOf(seen);
   const earlier: Problem[] = [];
   for (const finder of finders) {

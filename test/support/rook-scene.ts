@@ -1,5 +1,5 @@
 import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
-import { observe } from "../../src/cli/status/observe.ts";
+import { examine } from "../../src/cli/status/examine.ts";
 import { Deployment, Pod } from "../../src/kube/index.ts";
 import { applicationScene } from "./application-scene.ts";
 import { decideChecked } from "./decide-checked.ts";
@@ -28,7 +28,7 @@ export async function rookScene() {
     );
     const clock = { now: () => world.clock.now() + laterMs };
     return decideChecked(
-      await observe({ kube, connector: world.ceph, clock, namespace, reader: { read } }),
+      await examine({ kube, connector: world.ceph, clock, namespace, reader: { read } }),
     );
   };
   const crash = async (labels: Record<string, string>, exitCode: number) => {

@@ -3,7 +3,13 @@ import { boundTo } from "../../daemons/pod/pods.ts";
 import { asStored, createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import type { Io } from "../command.ts";
-import { type Connection, chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import {
+  type Connection,
+  chooseNamespace,
+  reachCeph,
+  refuseExternal,
+  withKubernetes,
+} from "../connect.ts";
 import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { screenOf, wrap } from "../terminal.ts";
@@ -17,6 +23,7 @@ type DiskFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> &
 export function runDisks(flags: DiskFlags, io: Io): Promise<number> {
   return withKubernetes(flags, io, async (connection) => {
     const namespace = await chooseNamespace(connection, flags.namespace);
+    await refuseExternal(connection.kube, namespace);
     const ceph = await reachCeph(connection, namespace);
     const world = await observeWithLogs(connection, ceph, namespace, flags.node);
     const { used, unused } = disksOn(flags.node, world);

@@ -15,6 +15,8 @@ import {
 import { parseJson } from "../../text.ts";
 import { commit, version } from "../../version.ts";
 import { operatorName } from "../connect.ts";
+import type { Reference } from "../status/decide.ts";
+import { kindsOfApplications, mostNamespaces } from "./applications.ts";
 import { kindsEverywhere, kindsInNamespaces, type ReportedKind, reportedOf } from "./objects.ts";
 import { createScrubber, type Scrubber } from "./scrub.ts";
 import { mapTexts, withholdIn } from "./withhold.ts";
@@ -37,6 +39,8 @@ export interface Sources {
   readonly logLines: number;
   /** What other commands print, by file name. */
   readonly outputs: Readonly<Record<string, () => Promise<Output>>>;
+  /** What the problems of `jackdaw status` involve. */
+  readonly involved?: () => Promise<readonly Reference[]>;
   /** Secrets of this process, such as its token for Kubernetes. */
   readonly ownSecrets: readonly string[];
 }
@@ -118,25 +122,23 @@ async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
   const operators = await attempt("the operator's namespace", () =>
     kube.list(Deployment, { fields: { "metadata.name": operatorName } }),
   );
-  const add = ({ kind, isWanted }: ReportedKind, namespace?: string) => {
-    const path = `${namespace === undefined ? "cluster" : `namespaces/${namespace}`}/${kind.plural}.yaml`;
+  const add = (reported: ReportedKind, namespace?: string, folder = "namespaces") => {
+    const { kind, isWanted, partOf = (object) => object } = reported;
+    const path = `${namespace === undefined ? "cluster" : `${folder}/${namespace}`}/${kind.plural}.yaml`;
     return attempt(path, async () => {
-      const all =
-        (await unlessKubeError(
-          kube.list(kind, namespace === undefined ? {} : { namespace }),
-          "notFound",
-        )) ?? [];
+      const asking = kube.list(kind, namespace === undefined ? {} : { namespace });
+      const all = ((await unlessKubeError(asking, "notFound")) ?? []).filter(isWanted);
       if (kind === Secret) for (const secret of all) scrubber.learn(secret);
       if (kind === Event && all.length > mostEvents)
         missing.push(`${path}: it has only the newest ${mostEvents} of ${all.length} events`);
       const objects =
         kind === Event
           ? all.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).slice(-mostEvents)
-          : all.filter(isWanted);
+          : all;
       if (objects.length > 0)
         files.set(
           path,
-          objects.map((object) => reportedOf(kind, object, scrubber.witness)),
+          objects.map((object) => reportedOf(kind, partOf(object), scrubber.witness)),
         );
       return objects;
     });
@@ -152,6 +154,16 @@ async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
     Promise.all(listed),
     ...kindsEverywhere.map((each) => add(each)),
   ]);
+  const involved =
+    (await attempt("the objects of problems", async () => sources.involved?.())) ?? [];
+  const applications = [...kindsOfApplications(involved)];
+  if (applications.length > mostNamespaces)
+    missing.push(`applications: it has ${mostNamespaces} of ${applications.length} namespaces`);
+  await Promise.all(
+    applications
+      .slice(0, mostNamespaces)
+      .flatMap(([namespace, kinds]) => kinds.map((each) => add(each, namespace, "applications"))),
+  );
   if (sources.logLines === 0) return;
   const knowsSecrets = lists.every(({ kind, found }) => kind !== Secret || found !== undefined);
   if (!knowsSecrets)
@@ -162,6 +174,7 @@ async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
     draft,
     sources,
     lists.flatMap(({ kind, found = [] }) => (kind === Pod ? (found as Stored<Pod>[]) : [])),
+    involved,
   );
 }
 
@@ -195,7 +208,15 @@ async function addLogs(
   { files, missing, attempt }: Draft,
   { reader, logLines }: Sources,
   pods: readonly Stored<Pod>[],
+  involved: readonly Reference[],
 ): Promise<void> {
+  const isInvolved = ({ pod, container }: { pod: Stored<Pod>; container: string }) =>
+    involved.some(
+      (each) =>
+        each.container === container &&
+        each.name === pod.metadata.name &&
+        each.namespace === pod.metadata.namespace,
+    );
   const logs = pods
     .toSorted((a, b) => rankOf(a) - rankOf(b))
     .flatMap((pod) =>
@@ -207,10 +228,11 @@ async function addLogs(
         ...(state?.waiting === undefined ? [{ pod, container: name, previous: false }] : []),
         ...(lastState?.terminated === undefined ? [] : [{ pod, container: name, previous: true }]),
       ]),
-    );
+    )
+    .sort((a, b) => Number(isInvolved(b)) - Number(isInvolved(a)));
   if (logs.length > mostLogs)
     missing.push(
-      `logs: it has ${mostLogs} of ${logs.length}, first those of the operator and of Pods that are not well`,
+      `logs: it has ${mostLogs} of ${logs.length}, first those that problems involve, and those of the operator and of Pods that are not well`,
     );
   const reads = logs.slice(0, mostLogs).map(({ pod, container, previous }) => {
     const namespace = namespaceOf(pod);

@@ -28,6 +28,7 @@ import {
   PodDisruptionBudget,
   Secret,
   Service,
+  VolumeAttachment,
 } from "../../kube/index.ts";
 import { actingKeys } from "../operator-config/keys.ts";
 import { configName } from "../operator-config/operator-config.ts";
@@ -51,6 +52,8 @@ const isOfCeph = (object: KubeObject): boolean =>
 export interface ReportedKind {
   readonly kind: Kind;
   readonly isWanted: (object: KubeObject) => boolean;
+  /** The part of an object that may be reported; by default all of it. */
+  readonly partOf?: (object: KubeObject) => KubeObject;
 }
 
 const only = <T extends KubeObject>(
@@ -82,6 +85,7 @@ export const kindsEverywhere: readonly ReportedKind[] = [
       provisioner.endsWith(driverSuffix) || provisioner.endsWith("ceph.rook.io/bucket"),
   ),
   only(PersistentVolume, ({ spec }) => spec?.csi?.driver.endsWith(driverSuffix) === true),
+  only(VolumeAttachment, ({ spec }) => spec.attacher.endsWith(driverSuffix)),
   only(ObjectBucketClaim),
   only(ObjectBucket),
 ];

@@ -1,17 +1,14 @@
 import { asStored, createTextReader, silentLogger } from "../../kube/index.ts";
 import { version } from "../../version.ts";
 import { checkCluster } from "../check/check-cluster.ts";
-import { explainChecks } from "../check/explain.ts";
 import type { Io } from "../command.ts";
 import { type Connection, chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
 import { printable } from "../printable.ts";
 import { SettingsError, type Texts } from "../read-flags.ts";
-import { decide } from "../status/decide.ts";
-import { observe } from "../status/observe.ts";
-import { renderStatus } from "../status/screen.ts";
-import { plainScreen, saySize, screenOf, wrap } from "../terminal.ts";
+import { saySize, screenOf, wrap } from "../terminal.ts";
 import { writeArchive } from "./archive.ts";
-import { collectReport, type Output, type Report } from "./collect.ts";
+import { collectReport, type Report } from "./collect.ts";
+import { findingsOf } from "./findings.ts";
 
 /**
  * Runs `jackdaw report`. Resolves to 0 also if parts are missing.
@@ -57,18 +54,6 @@ async function reportOn(
     userAgent: `jackdaw-report/${version}`,
     patienceMs: 10_000,
   });
-  const outputs = {
-    "status.txt": async (): Promise<Output> => {
-      const status = decide(
-        await observe({ ...connection, kube: asStored(kube), reader, namespace }),
-      );
-      return (scrubbed) => renderStatus(scrubbed(status), plainScreen);
-    },
-    "check.txt": async (): Promise<Output> => {
-      const checks = await checkCluster(kube, reader, namespace, "jackdaw", connection.connector);
-      return (scrubbed) => explainChecks(scrubbed(checks), plainScreen);
-    },
-  };
   try {
     const { authorization = "" } = await credentials.headers();
     const ownSecrets = [authorization.replace(/^\w+ /, "")];
@@ -77,7 +62,9 @@ async function reportOn(
       reader,
       namespace,
       logLines,
-      outputs,
+      ...findingsOf({ ...connection, kube: asStored(kube), reader, namespace }, (operator) =>
+        checkCluster(kube, reader, namespace, operator, connection.connector),
+      ),
       ownSecrets,
       reachCeph: () => reachCeph(connection, namespace),
     });

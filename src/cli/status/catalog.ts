@@ -21,6 +21,11 @@ export const catalog = {
       meaning: "The namespace has no CephCluster.",
       remedy: "Choose another namespace with `-n`, or [create a cluster](../install.md).",
     },
+    HealthOutdated: {
+      meaning:
+        "The operator's last look at an external cluster is 15 minutes overdue, so nothing shows how that cluster is now. This is a fault under Rook, and a warning if the command finds no operator.",
+      remedy: "Run `ceph status` on the provider, and read the operator's log.",
+    },
     OperatorDown: {
       meaning:
         "The operator does not run, or does not renew its Lease. Ceph keeps running, but nothing is repaired, and the status of every object is stale.",
@@ -152,7 +157,7 @@ export const catalog = {
     },
     CephUnreachable: {
       meaning:
-        "Most mons run, but Ceph has not answered the command within 7 s. The figures then are from the CephCluster's status.",
+        "Most mons run, but Ceph has not answered the command within 7 s. The figures then are from the CephCluster's status. As the reason of an object, it is a fault once all of Ceph has been well for 2 minutes: the operator then lacks a way to the OSDs or gateways.",
       remedy: "Read the logs of the mons, and check the network between their nodes.",
     },
     MonsCutOff: {
@@ -198,9 +203,9 @@ export const catalog = {
   "OSDs and other daemons": {
     DaemonNotInCeph: {
       meaning:
-        "Kubernetes reports the Pod of a daemon as ready, but Ceph counts the daemon as down, or does not know it.",
+        "Kubernetes reports the Pod of a daemon as ready, but Ceph counts the daemon as down, or does not know it. This is progress only while the daemon has just started, or while its node may be lost. After that it is a fault, and the problem says what the command has ruled out.",
       remedy:
-        "Check the network, firewalls and clocks between its node and the others, and read its log.",
+        "Check the firewalls, the MTU and the clocks between its node and the others, and read its log.",
     },
     RankNotActive: {
       meaning:
@@ -246,7 +251,8 @@ export const catalog = {
       remedy: "Wait.",
     },
     PlacementGroupsLaggy: {
-      meaning: "The OSDs of placement groups answer each other late, so reads wait.",
+      meaning:
+        "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have come or gone in the last minute.",
       remedy: "Check the network, load and clocks of their nodes.",
     },
     ObjectsUnfound: {
@@ -303,7 +309,8 @@ export const catalog = {
       remedy: "[Install the drivers](../install.md#volumes-in-pods).",
     },
     DriverDown: {
-      meaning: "A driver has no Pods, or Pods of a driver or of ceph-csi-operator cannot run.",
+      meaning:
+        "A driver has no Pods, or Pods of a driver or of ceph-csi-operator cannot run. A Pod gets 2 minutes to recover, unless an application waits for it. While another provisioner is ready, this is a warning.",
       remedy: "Correct what the error names.",
     },
     DriverNotOnNode: {
@@ -377,8 +384,8 @@ export const catalog = {
     },
     FeaturesRefused: {
       meaning:
-        "`imageFeatures` of the class has an unknown feature, or lacks one that another needs.",
-      remedy: "Create the class again.",
+        "`imageFeatures` of the class has an unknown feature, or lacks one that another needs. Or an image has a feature that even a recent kernel lacks, such as `journaling`.",
+      remedy: "Create the class again, or disable the feature in the image.",
     },
     TopologyUnmatched: {
       meaning: "No node of the driver has the topology that the class asks for.",
@@ -481,6 +488,11 @@ export const catalog = {
       meaning: "The kubelet gives each file to the Pod's `fsGroup`.",
       remedy: "Wait, and set `fsGroupChangePolicy: OnRootMismatch`.",
     },
+    PodNotReady: {
+      meaning:
+        "A Pod of an application is not ready, and no wait for a volume explains it. If you name the Pod, this is a fault with its state and its last errors. Otherwise it is a note, or a warning if you name its claim.",
+      remedy: "Read the Pod's errors. The command does not check whether its volume is full.",
+    },
     VolumeError: {
       meaning: "Kubernetes or the driver reports an error that the command does not know.",
       remedy: "Read the error, and the lines of the driver's log below it.",
@@ -518,6 +530,10 @@ export const catalog = {
     VolumeStatic: {
       meaning: "The driver deletes no static volume.",
       remedy: "Remove it in Ceph yourself, if nobody needs its data.",
+    },
+    SnapshotNotDeleted: {
+      meaning: "A deleted VolumeSnapshot still exists after 15 minutes.",
+      remedy: "Read its events, and the log of the driver's container `csi-snapshotter`.",
     },
     SnapshotNotReady: {
       meaning: "A VolumeSnapshot is not ready after 3 minutes.",

@@ -1,11 +1,16 @@
+import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Advice } from "../../daemons/diagnosis/advice.ts";
+import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
+import { type KubeObject, keyOf, namespaceOf } from "../../kube/index.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
+import { type Logs, withEvidence } from "./evidence.ts";
 import { cephFigures, daemonFigures, driverFigures, type Figures } from "./figures.ts";
 import { factsOf, findProblems } from "./finders.ts";
-import { withComplaints } from "./observe/complaints.ts";
+import { involvedIn } from "./involved.ts";
 import { type OperatorProgram, operatorProgram } from "./observe/operator.ts";
 import type { Observed } from "./observe.ts";
 import {
+  type Container,
   groupProblems,
   helpToWait,
   type Problem,
@@ -44,6 +49,14 @@ export interface Status extends Figures {
 
 type NotReady = Readonly<Record<"kind" | "namespace" | "name" | "reason" | "message", string>>;
 
+/** An object in Kubernetes, or a container of a Pod. */
+export interface Reference {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly container?: string;
+}
+
 /** A problem in words. */
 export interface ToldProblem extends Pick<Problem, "severity" | "summary" | "detail"> {
   /** A code of the catalog, a health check of Ceph, or the reason of a condition. */
@@ -52,6 +65,8 @@ export interface ToldProblem extends Pick<Problem, "severity" | "summary" | "det
   readonly evidence: readonly string[];
   readonly effects: readonly string[];
   readonly claims: readonly string[];
+  /** The first of the containers and of the applications' objects that have a part in it. */
+  readonly involved: readonly Reference[];
   readonly remedy: readonly Step[];
   /** Whether it concerns only single applications, and not the cluster. */
   readonly isOfTenant: boolean;
@@ -76,19 +91,62 @@ export function awaitedIn({
   );
 }
 
+/** A look at a cluster, with the logs that its problems point to. */
+export interface Examined extends Observed {
+  readonly logs?: Logs;
+}
+
+/** The most objects and containers that a problem lists. */
+const mostInvolved = 50;
+
+/** The causes with their effects, as far as the user has asked about them. */
+function groupsOf(seen: Observed, problems: readonly Problem[]): ProblemGroup[] {
+  return groupProblems(problems).filter((group) =>
+    concernsSubject(seen, { code: group.cause.code, claims: claimsOf(group) }),
+  );
+}
+
+const claimsOf = ({ cause, effects }: ProblemGroup) =>
+  [...new Set([cause, ...effects].flatMap(({ claims = [] }) => claims))].sort();
+
+/** Work in progress, notes and Ceph's mere warnings are worth no request for a log. */
+function needsEvidence({ severity, cause }: ProblemGroup): boolean {
+  return severity === "warning" ? !cause.isCheck : severity === "outage" || severity === "fault";
+}
+
+/** The containers whose logs `decide` would quote, first those of the worst problem. */
+export function containersToRead(seen: Observed): Container[] {
+  return groupsOf(seen, findProblems(factsOf(seen)))
+    .filter(needsEvidence)
+    .flatMap(({ cause }) => involvedIn(seen, cause).containers.slice(0, mostOfProblem));
+}
+
+/** The most logs that one problem gets, so that the next one gets some too. */
+const mostOfProblem = 4;
+
+/** A group whose cause has its evidence, and in which no remedy endangers a volume. */
+function explain(seen: Examined, group: ProblemGroup): ProblemGroup {
+  const involves = involvedIn(seen, group.cause);
+  const quoted = needsEvidence(group)
+    ? withEvidence(group.cause, involves, seen.logs ?? new Map())
+    : group.cause;
+  const all = [{ ...withSuspects(quoted, seen), involves }, ...group.effects];
+  const [cause = quoted, ...effects] = withholdRemedies(all, seen.deletions);
+  return { ...group, cause, effects };
+}
+
 /**
  * The status of what was observed. `access` has the flags with which the user has reached
- * Kubernetes.
+ * Kubernetes. No text in it has anything that looks like a secret.
  */
-export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): Status {
+export function decide(seen: Examined, access: Omit<Target, "namespace"> = {}): Status {
   const facts = factsOf(seen);
   const { operator, states, isOperatorDown } = facts;
-  const found = findProblems(facts).map((problem) =>
-    withSuspects(withComplaints(problem, seen.complaints), seen),
+  const { namespace, cluster } = seen;
+  const target = { ...access, namespace, isExternal: cluster !== undefined && isExternal(cluster) };
+  const problems = groupsOf(seen, findProblems(facts)).map((group) =>
+    tell(explain(seen, group), target),
   );
-  const problems = groupProblems(withholdRemedies(found, seen.deletions))
-    .map((group) => tell(group, { ...access, namespace: seen.namespace }))
-    .filter((problem) => concernsSubject(seen, problem));
   const worst = problems[0]?.severity ?? "note";
   const notReady = states
     .filter(({ isReady }) => !isReady)
@@ -99,7 +157,7 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
       reason,
       message,
     }));
-  return {
+  return scrubbed({
     state: worst === "note" ? "healthy" : worst,
     time: new Date(seen.now).toISOString(),
     namespace: seen.namespace,
@@ -113,7 +171,56 @@ export function decide(seen: Observed, access: Omit<Target, "namespace"> = {}): 
     objects: { total: states.length, notReady },
     subject: subjectStatus(seen),
     problems,
+  });
+}
+
+/** The one place in which what other programs and users wrote loses its secrets. */
+function scrubbed(status: Status): Status {
+  const { objects, subject, problems } = status;
+  const withText = <T extends { readonly text: string }>(each: T) => ({
+    ...each,
+    text: withoutSecrets(each.text),
+  });
+  return {
+    ...status,
+    objects: {
+      ...objects,
+      notReady: objects.notReady.map((each) => ({
+        ...each,
+        message: withoutSecrets(each.message),
+      })),
+    },
+    subject: subject && {
+      ...subject,
+      claims: subject.claims.map((each) => ({ ...each, links: each.links.map(withText) })),
+    },
+    // commands stay as they are: their values are names
+    problems: problems.map((problem) => ({
+      ...problem,
+      summary: withoutSecrets(problem.summary),
+      detail: problem.detail && withoutSecrets(problem.detail),
+      evidence: problem.evidence.map(withoutSecrets),
+      effects: problem.effects.map(withoutSecrets),
+      remedy: problem.remedy.map(withText),
+    })),
   };
+}
+
+function referencesOf({ cause, effects }: ProblemGroup): Reference[] {
+  const referenceOf = (object: KubeObject) => ({
+    kind: object.kind,
+    namespace: namespaceOf(object),
+    name: keyOf(object).name,
+  });
+  const all = [cause, ...effects].flatMap(({ involves }) => [
+    ...(involves?.containers ?? []).map(({ pod, name }) => ({
+      ...referenceOf(pod),
+      container: name,
+    })),
+    ...(involves?.objects ?? []).map(referenceOf),
+  ]);
+  const distinct = new Map(all.map((each) => [JSON.stringify(each), each]));
+  return [...distinct.values()].slice(0, mostInvolved);
 }
 
 /** Whether the steps of `help` already have the command of a last resort, apart from its flags. */
@@ -123,7 +230,8 @@ function repeats(lastResort: Advice, help: readonly Advice[]): boolean {
   return namesOf(lastResort).some((name) => help.flatMap(namesOf).includes(name));
 }
 
-function tell({ severity, cause, effects }: ProblemGroup, target: Target): ToldProblem {
+function tell(group: ProblemGroup, target: Target): ToldProblem {
+  const { severity, cause, effects } = group;
   const { code, summary, detail, since } = cause;
   // waiting is no remedy for work that has an effect for which a user has to act
   const isWorse = severity !== cause.severity && cause.help.includes(helpToWait);
@@ -156,7 +264,8 @@ function tell({ severity, cause, effects }: ProblemGroup, target: Target): ToldP
       ...(kinds.length === 0 ? [] : [`Not Ready: ${kinds.join("; ")}`]),
       ...(checks.length === 0 ? [] : [`Ceph reports ${checks.join(", ")}`]),
     ],
-    claims: [...new Set([cause, ...effects].flatMap(({ claims = [] }) => claims))].sort(),
+    claims: claimsOf(group),
+    involved: referencesOf(group),
     remedy: [...own, ...stepsOf(more, target)],
     isOfTenant: [cause, ...effects].every(({ isOfTenant }) => isOfTenant === true),
   };

@@ -8,6 +8,7 @@ import { cephVersionLabel } from "../../daemons/labels.ts";
 import { labelled } from "../../daemons/lookups.ts";
 import { daemonTypes } from "../../kinds/index.ts";
 import type { Deployment } from "../../kube/index.ts";
+import { lastCheckOf } from "./observe/operator.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { recordOf } from "./problems/ceph.ts";
 import { countPgs } from "./problems/placement-groups.ts";
@@ -15,10 +16,12 @@ import { countPgs } from "./problems/placement-groups.ts";
 /** How much a cluster has of everything. */
 export interface Figures {
   /**
-   * `isLive` is false if the figures are from the CephCluster's status. Undefined if neither Ceph
-   * nor a current status has any.
+   * `isLive` is false if the figures are from the CephCluster's status, as of `checkedAt`.
+   * Undefined if neither Ceph nor a current status has any.
    */
-  readonly ceph: { readonly health: string; readonly isLive: boolean } | undefined;
+  readonly ceph:
+    | { readonly health: string; readonly isLive: boolean; readonly checkedAt?: string | undefined }
+    | undefined;
   /** The versions of Ceph that the daemons' Deployments have, the oldest first. */
   readonly versions: readonly string[];
   readonly capacity: { readonly usedBytes: number; readonly totalBytes: number } | undefined;
@@ -70,7 +73,8 @@ export function cephFigures(
   if (seen.ceph.type !== "answered") {
     const hasNoQuorum = seen.ceph.type === "silent" && !seen.ceph.hasMajority;
     const { health, capacity } = (hasNoQuorum ? undefined : recordOf(seen, isOperatorDown)) ?? {};
-    const ceph = health === undefined ? undefined : { health, isLive: false };
+    const ceph =
+      health === undefined ? undefined : { health, isLive: false, checkedAt: lastCheckOf(seen) };
     return {
       ceph,
       capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal),

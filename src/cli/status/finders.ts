@@ -2,11 +2,12 @@
 
 import { applicationProblems, ownClassProblems } from "./applications/problems.ts";
 import { snapshotProblems } from "./applications/snapshot-problems.ts";
+import { unreadyPodProblems } from "./applications/unready-pods.ts";
 import { checkTopics } from "./health-checks/table.ts";
 import { isRook, type OperatorState, operatorState } from "./observe/operator.ts";
 import type { Observed } from "./observe.ts";
 import type { Problem } from "./problem.ts";
-import { clusterProblems, gapProblems } from "./problems/blind-spots.ts";
+import { clusterProblems, gapProblems, oldHealthProblems } from "./problems/blind-spots.ts";
 import { cephProblems } from "./problems/ceph.ts";
 import { obstaclesOf } from "./problems/ceph-faults.ts";
 import {
@@ -177,7 +178,7 @@ export const finders: readonly Finder[] = [
   {
     name: "objects that may be causes",
     find: ({ ofObjects }) => ofObjects.causes,
-    explains: ["placement", "devices", "version", "zone", ...anyDaemon],
+    explains: ["placement", "devices", "inactive", "version", "zone", ...anyDaemon],
     follows: ["recovery", "devices", ...anyDaemon],
   },
   {
@@ -247,6 +248,11 @@ export const finders: readonly Finder[] = [
     find: ({ seen }) => gapProblems(seen),
   },
   {
+    name: "old health",
+    find: ({ seen }) => oldHealthProblems(seen),
+    follows: ["operator"],
+  },
+  {
     name: "objects that are effects",
     find: ({ ofObjects }) => ofObjects.effects,
     explains: ["zone", ...anyDaemon],
@@ -263,7 +269,11 @@ export const finders: readonly Finder[] = [
   },
   {
     name: "applications",
-    find: ({ seen }) => [...applicationProblems(seen), ...snapshotProblems(seen)],
+    find: ({ seen }) => [
+      ...applicationProblems(seen),
+      ...unreadyPodProblems(seen),
+      ...snapshotProblems(seen),
+    ],
     follows: [
       ...obstacles,
       "mgr",

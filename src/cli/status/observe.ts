@@ -21,13 +21,17 @@ import { observeSnapshots, type VolumeSnapshot } from "./applications/snapshots.
 import { type Gap, type Look, read, type Sources } from "./look.ts";
 import { askCeph, type CephAnswer } from "./observe/ask-ceph.ts";
 import { type Causes, observeCauses } from "./observe/causes.ts";
-import { type Complaint, observeComplaints } from "./observe/complaints.ts";
 import { type CsiObjects, observeCsi } from "./observe/csi.ts";
 import { type Deletions, observeDeletions } from "./observe/deletions.ts";
 import { withLastWords } from "./observe/logs.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
-import { type OperatorObjects, observeOperator, operatorProgram } from "./observe/operator.ts";
+import {
+  findOperatorNamespace,
+  type OperatorObjects,
+  observeOperator,
+  operatorProgram,
+} from "./observe/operator.ts";
 import { observeRestarts } from "./observe/restarts.ts";
 import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
 import { type BlockedDrain, observeDrains } from "./problems/drains.ts";
@@ -69,7 +73,6 @@ export interface Observed extends Seen {
   /** Pods that are ready, as they were after the last of their many ends. */
   readonly restarting: readonly Stored<Pod>[];
   readonly workloads: Workloads;
-  readonly complaints: readonly Complaint[];
   readonly drains: readonly BlockedDrain[];
   /** Only under Rook. */
   readonly update: UnfinishedUpdate | undefined;
@@ -103,7 +106,8 @@ export async function observe(sources: Sources): Promise<Observed> {
     .sort(byAge);
   const ofMons = { namespace, labels: { app: apps.mon, rook_cluster: namespace } };
   const mons = (await read(look, kube.list(Deployment, ofMons))) ?? [];
-  const operatorNamespace = mons[0]?.metadata.labels?.["rook.io/operator-namespace"] ?? namespace;
+  const operatorNamespace =
+    mons[0]?.metadata.labels?.["rook.io/operator-namespace"] ?? (await findOperatorNamespace(look));
   const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
   const [ceph, objects, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all(
@@ -153,14 +157,8 @@ export async function observe(sources: Sources): Promise<Observed> {
         )
       : undefined,
   ]);
-  const checks = ceph.type === "answered" ? ceph.checks : undefined;
-  const [restarting, complaints, drains, update, network, record] = await Promise.all([
+  const [restarting, drains, update, network, record] = await Promise.all([
     observeRestarts(look, workloads.pods),
-    observeComplaints(
-      look,
-      { ceph, fsMap: checks?.fsMap ?? applications.fsMap },
-      once([...workloads.pods, ...(checks?.pods ?? [])]),
-    ),
     observeDrains(look, { nodes, deployments: daemons.deployments, pods: workloads.pods }),
     program === "Rook"
       ? observeUpdate(look, { cluster, version, ...daemons, ...ofRook })
@@ -197,7 +195,6 @@ export async function observe(sources: Sources): Promise<Observed> {
     snapshots,
     restarting,
     workloads,
-    complaints,
     drains,
     update,
     deletions: await observeDeletions(look, cluster, daemons.deployments),

@@ -1,4 +1,5 @@
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
+import type { KubeObject, Pod, Stored } from "../../kube/index.ts";
 import type { Code, QuotedCode } from "./catalog.ts";
 import type { Topic } from "./topics.ts";
 
@@ -9,6 +10,26 @@ import type { Topic } from "./topics.ts";
 export const severities = ["outage", "fault", "progress", "warning", "note"] as const;
 
 export type Severity = (typeof severities)[number];
+
+/** A container of a Pod. */
+export interface Container {
+  readonly pod: Stored<Pod>;
+  readonly name: string;
+}
+
+/**
+ * Where the evidence for a problem is. The status quotes these logs, and a report has all of it.
+ */
+export interface Involved {
+  /** The most telling first. */
+  readonly containers: readonly Container[];
+  /** The claims, Pods and snapshots of applications. */
+  readonly objects?: readonly KubeObject[];
+  /** How the logs may name what has the problem, such as the handle of a volume. */
+  readonly names?: readonly string[];
+  /** Set if the containers are an application's, to whose errors no known remedy applies. */
+  readonly isApplication?: boolean;
+}
 
 /**
  * One thing that is wrong, as the operator, Ceph or Kubernetes tells it. It may be the effect of
@@ -21,6 +42,8 @@ export interface Problem {
   readonly detail?: string | undefined;
   /** Lines that stand as they are: what Ceph says, and where its daemons run. */
   readonly evidence?: readonly string[];
+  /** Without it, `involvedIn` chooses the daemons that do not serve. */
+  readonly involves?: Involved;
   /** Milliseconds since 1970. */
   readonly since?: number | undefined;
   /** The steps of its remedy. */
@@ -40,6 +63,8 @@ export interface Problem {
    * `--wait` does not wait for it.
    */
   readonly isOfTenant?: boolean;
+  /** Set if its effects are a normal part of it, however severe they would be elsewhere. */
+  readonly expectsEffects?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** It is an effect of an earlier problem that `explains` one of the topics that it `follows`. */
@@ -89,7 +114,8 @@ export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
     group.effects.push(problem);
     // a daemon that restarts raises checks that would otherwise be faults
     const isExpected =
-      problem.isCheck === true && severity === "fault" && group.severity === "progress";
+      group.cause.expectsEffects === true ||
+      (problem.isCheck === true && severity === "fault" && group.severity === "progress");
     if (!isOfTenant && !isExpected && rankOf(problem) < rankOf(group)) group.severity = severity;
     for (const topic of explains) group.topics.add(topic);
   }

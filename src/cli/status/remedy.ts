@@ -13,6 +13,8 @@ export interface Target {
   readonly namespace: string;
   /** How the user starts this program; `jackdaw` by default. */
   readonly program?: string;
+  /** Set if the cluster has no mon's Pod in which `jackdaw tools` could run Ceph's programs. */
+  readonly isExternal?: boolean;
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
 }
@@ -27,9 +29,13 @@ export function stepsOf(remedies: readonly Advice[], target: Target): Step[] {
     const commands = [
       ...new Set(sound.map((each) => sayCommand(each, (one) => aimAt(target, one)))),
     ];
-    return text === "" && commands.length === 0 ? [] : [{ text, commands }];
+    if (text === "" && commands.length === 0) return [];
+    const isRemote = target.isExternal === true && sound.some(isOfCeph);
+    return [{ text: isRemote ? `${text || "run"}, on the provider` : text, commands }];
   });
 }
+
+const isOfCeph = ({ program }: Command) => program !== "kubectl" && program !== "jackdaw";
 
 /** The verbs and resources of kubectl that have no namespace. */
 const clusterScoped =
@@ -40,7 +46,7 @@ const clusterScoped =
  * unless it names one or needs none.
  */
 function aimAt(
-  { namespace, program: self = "jackdaw", kubeconfig, context }: Target,
+  { namespace, program: self = "jackdaw", kubeconfig, context, isExternal }: Target,
   { program, args }: Command,
 ): string[] {
   const access = [
@@ -66,5 +72,6 @@ function aimAt(
       ...(hasNamespace || args[0] === "start" ? [] : where),
       ...access,
     ];
+  if (isExternal) return [program, ...args];
   return [...self.split(" "), "tools", ...where, ...access, program, ...args];
 }

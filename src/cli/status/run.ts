@@ -14,7 +14,7 @@ import { readDuration, SettingsError, type Switches, type Texts } from "../read-
 import { screenOf } from "../terminal.ts";
 import { findSubject, readSubject } from "./applications/subject.ts";
 import { awaitedIn, decide, exitCodeOf, type Status } from "./decide.ts";
-import { observe } from "./observe.ts";
+import { examine } from "./examine.ts";
 import { renderStatus } from "./screen.ts";
 
 /** The command line of `jackdaw status`. */
@@ -67,7 +67,7 @@ export async function runStatus(
         patienceMs: 2000,
       });
       try {
-        return decide(await observe({ ...sources, ...place, reader }), access);
+        return decide(await examine({ ...sources, ...place, reader }), access);
       } finally {
         await reader.close();
       }

@@ -29,6 +29,8 @@ const mainFigures: readonly string[] = ["Ceph", "Data", "Daemons"];
  * room.
  */
 const quoteLengths: readonly number[] = [600, 400, 240];
+/** Milliseconds after which the screen says how old a recorded health is. */
+const oldMs = 300_000;
 /** A blank at which no line breaks. */
 const glue = "\u00a0";
 
@@ -318,12 +320,15 @@ function figuresOf(
   ];
 }
 
-function formatCeph({ ceph, versions }: Status, { paint }: Page): string {
+function formatCeph({ ceph, versions, time }: Status, { paint }: Page): string {
   const version = versions.length === 0 ? "" : `, version ${sayObjects(versions)}`;
   if (ceph === undefined) return `${paint("red", "health unknown")}${version}`;
   const style =
     ceph.health === "HEALTH_OK" ? "green" : ceph.health === "HEALTH_WARN" ? "yellow" : "red";
-  return `${paint(style, ceph.health)}${ceph.isLive ? "" : " at the operator's last look"}${version}`;
+  if (ceph.isLive) return `${paint(style, ceph.health)}${version}`;
+  const ageMs = Date.parse(time) - Date.parse(ceph.checkedAt ?? time);
+  const age = ageMs >= oldMs ? paint("yellow", `, ${formatAge(ageMs)} ago`) : "";
+  return `${paint(age === "" ? style : "dim", ceph.health)} at the operator's last look${age}${version}`;
 }
 
 function formatCapacity(

@@ -8,26 +8,23 @@ const longestRead = 2000;
 const longestScrubbed = 10_000;
 
 /**
- * A long text without its middle: the beginning of an error has the step, and its end the cause.
- * The words that the cuts would split are left out too, because a part of a key no longer looks
- * like one.
+ * A text without its secrets and, if it is long, without its middle: the beginning of an error has
+ * the step, and its end the cause. The secrets go first, because a part of a key no longer looks
+ * like one. So cut what others wrote only with this function.
  */
-export function shorten(text: string, most = 400): string {
+export function shorten(whole: string, most = 400): string {
+  const beginning =
+    whole.length <= longestScrubbed
+      ? whole
+      : `${whole.slice(0, whole.lastIndexOf(" ", longestScrubbed) + 1)}…`;
+  const text = withoutSecrets(beginning);
   if (text.length <= most) return text;
   const head = text.slice(0, most / 4).split(/(?=\s)/);
   const tail = text.slice((-3 * most) / 4).split(/(?<=\s)/);
   return `${head.slice(0, -1).join("")} … ${tail.slice(1).join("")}`.trim();
 }
 
-/**
- * What is read of an event or a condition. A long one loses its secrets before its middle, because
- * that cut could part a value from its name.
- */
+/** What is read of an event, a condition or a line of a log. */
 export function readPart(message: string): string {
-  if (message.length <= longestRead) return message;
-  const beginning =
-    message.length <= longestScrubbed
-      ? message
-      : `${message.slice(0, message.lastIndexOf(" ", longestScrubbed) + 1)}…`;
-  return shorten(withoutSecrets(beginning), longestRead);
+  return message.length <= longestRead ? message : shorten(message, longestRead);
 }

@@ -578,7 +578,7 @@ Operator  Jackdaw 1.2.3, running
       metadata.labels?.["app"] === app ? crash : undefined,
     );
     await kube.create(Deployment, deploymentOf(app));
-    await world.clock.advance(60_000);
+    await world.clock.advance(180_000);
     const printed = screen(await look());
 
     expect(printed).toMatch(

@@ -11,7 +11,7 @@ import {
   VolumeAttachment,
 } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
-import { chooseNamespace, reachCeph, withKubernetes } from "../connect.ts";
+import { chooseNamespace, reachCeph, refuseExternal, withKubernetes } from "../connect.ts";
 import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { confirmationFor, screenOf, wrap } from "../terminal.ts";
@@ -34,6 +34,7 @@ function inCluster(
 ): Promise<number> {
   return withKubernetes(where, io, async (connection) => {
     const namespace = await chooseNamespace(connection, where.namespace);
+    await refuseExternal(connection.kube, namespace);
     const ceph = await reachCeph(connection, namespace);
     if (ceph === undefined)
       throw new SettingsError(

@@ -1,4 +1,4 @@
-import { remedyFor } from "./remedy-for.ts";
+import { remedyForRefusal } from "./remedy-for.ts";
 import type { Trouble } from "./trouble.ts";
 
 /**
@@ -11,6 +11,6 @@ export function creationTrouble(message: string, since: number | undefined): Tro
     since,
     // the name of the refused Pod differs with every attempt
     detail: message.replace(/^(Error creating: )?(pods "[^"]*" is forbidden: )?/, ""),
-    help: remedyFor(message) ?? "fix this error; Kubernetes retries automatically",
+    help: remedyForRefusal(message) ?? "fix this error; Kubernetes retries automatically",
   };
 }

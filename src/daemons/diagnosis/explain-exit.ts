@@ -25,5 +25,5 @@ export function explainExit<Codes extends AnswerCodes>(
   const [first, ...others] = lines.flatMap((line) => readAnswerLine(codes, line) ?? []);
   if (first === undefined || others.length + 1 < lines.length) return trouble;
   const { what, help = trouble.help } = say(first, ...others);
-  return { ...trouble, detail: `${how}: ${what}`, help };
+  return { ...trouble, detail: `${how}: ${what}`, help, isAnswer: true };
 }

@@ -4,7 +4,7 @@ import { errorLines } from "./error-lines.ts";
  * Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes
  * instead: see `explainExit`.
  */
-const remedies: readonly (readonly [words: RegExp, help: string])[] = [
+export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = [
   [
     /aio-max-nr|io_setup.*(EAGAIN|\(11\))/i,
     "raise fs.aio-max-nr on the node, for example: sysctl -w fs.aio-max-nr=1048576",
@@ -280,7 +280,7 @@ export function lastWords(message: string | undefined): string | undefined {
     (line) => !vague.test(line) && !line.includes("failed to fetch mon config"),
   );
   const fatal = lines.filter((line) => line === last || !survivable.test(line));
-  for (const [words] of remedies) {
+  for (const [words] of knownErrors) {
     const known = fatal.findLast((line) => words.test(line));
     if (known !== undefined) return known;
   }
@@ -300,5 +300,5 @@ export function tellingLines(log: string): string[] {
 
 /** The remedy for a container's last words; undefined for an unknown error. */
 export function remedyFor(words: string | undefined): string | undefined {
-  return words === undefined ? undefined : remedies.find(([known]) => known.test(words))?.[1];
+  return words === undefined ? undefined : knownErrors.find(([known]) => known.test(words))?.[1];
 }

@@ -76,6 +76,7 @@ export function podTroubleOf(
     return { ...lost, what: `waits for ${node?.metadata.name ?? "its node"}, which ${lost.what}` };
   if (scheduled?.status === "False")
     return {
+      code: "unschedulable",
       what: "cannot be scheduled",
       since: timeOf(scheduled.lastTransitionTime) ?? readySince(pod),
       detail: schedulingDetail(scheduled.message ?? scheduled.reason ?? "no reason given", pod),
@@ -219,6 +220,7 @@ function warningTrouble(
   const known = remedyFor(message);
   if (reason === "Unhealthy")
     return {
+      code: "failsProbe",
       what: "fails its probe",
       since,
       detail: probeDetail(message),

@@ -1,5 +1,5 @@
 import { isOversized } from "../pod/oversized.ts";
-import { remedyFor } from "./remedy-for.ts";
+import { remedyForRefusal } from "./remedy-for.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
 
@@ -27,6 +27,6 @@ export function rejectionTrouble(
     help:
       isAboutResources && fields !== undefined
         ? `correct ${fields.resources}`
-        : (remedyFor(message) ?? "fix this error; the operator retries"),
+        : (remedyForRefusal(message) ?? "fix this error; the operator retries"),
   };
 }

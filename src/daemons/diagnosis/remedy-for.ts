@@ -1,7 +1,7 @@
 /**
  * Remedies for objects that the API server refuses to create or change, by the text of the refusal.
  */
-const remedies: readonly (readonly [words: RegExp, help: string])[] = [
+export const knownRefusals: readonly (readonly [words: RegExp, help: string])[] = [
   [
     /security context constraint/,
     "on OpenShift, give its service account a SecurityContextConstraints that allows privileged Pods",
@@ -36,6 +36,6 @@ const remedies: readonly (readonly [words: RegExp, help: string])[] = [
  * What a user can do if the API server refuses an object with this message; undefined if only the
  * message itself can help.
  */
-export function remedyFor(message: string): string | undefined {
-  return remedies.find(([words]) => words.test(message))?.[1];
+export function remedyForRefusal(message: string): string | undefined {
+  return knownRefusals.find(([words]) => words.test(message))?.[1];
 }

@@ -61,3 +61,9 @@ test("the name of a Secret stays", () => {
     'MountVolume.SetUp failed for volume "ceph-admin-secret" : references non-existent secret key: ceph-secret';
   expect(withoutSecrets(ofKubelet)).toBe(ofKubelet);
 });
+
+test("the file of a certificate's key is no secret", () => {
+  const line = "kubectl create secret tls tls --cert=tls.crt --key=tls.key --dry-run=client";
+
+  expect(withoutSecrets(line)).toBe(line);
+});

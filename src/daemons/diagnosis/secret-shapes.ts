@@ -23,8 +23,11 @@ const shapes: readonly RegExp[] = [
   // the password in a database's address of Go, which has no scheme
   /(\w:)[^\s"]{1,200}(?=@(?:tcp|unix)\()/g,
   // a password may have commas, so a value without quotes ends only at white space, or at the next
-  // such name
-  new RegExp(String.raw`(${name})(?:${quoted}|\S(?:(?![,;][\w"'\\.-]{0,40}${name})\S)*)`, "gi"),
+  // such name; `--key=tls.key` of kubectl names a file
+  new RegExp(
+    String.raw`(${name})(?!tls\.key(?:\s|$))(?:${quoted}|\S(?:(?![,;][\w"'\\.-]{0,40}${name})\S)*)`,
+    "gi",
+  ),
   /(--[\w-]{0,40}(?:password|passphrase|secret|token|key) )[^\s-]\S*/gi,
   // Ceph's commands take a value as the word after an option, a key or a user
   /((?:[a-z]_(?:password|passwd|passphrase|bindpw|secret|token|(?:secret|access|api)_key)|config-key (?:set|put) \S{1,200}|ac-user-(?:create|set-password\S{0,5}) \S{1,200}|dashboard set-[\w-]{0,40}(?:password|key)) +)(?!-i\b|[:=])(?:"[^"\n]*"|'[^'\n]*'|\S+)/gi,

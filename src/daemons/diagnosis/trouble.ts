@@ -1,9 +1,12 @@
 import { sayObjects } from "../../text.ts";
 import { timeOfDay } from "../pod/pods.ts";
 import { type Advice, advise, type Help, sayHelp } from "./advice.ts";
+import { withoutSecrets } from "./secret-shapes.ts";
 
 /** Why a wanted object does not run: its state, since when, the original error, and the remedy. */
 export interface Trouble {
+  /** Set for the troubles that other code tells apart. */
+  readonly code?: "unschedulable" | "failsProbe";
   /** The predicate that follows the object's name: `cannot be scheduled`. */
   readonly what: string;
   /** Milliseconds since 1970, as Kubernetes reports it; undefined if it does not. */
@@ -17,6 +20,8 @@ export interface Trouble {
    * script's answer: see `explainExit`.
    */
   readonly exit?: { readonly how: string; readonly message: string };
+  /** Set if `detail` and `help` explain such an answer. */
+  readonly isAnswer?: boolean;
 }
 
 /** An object that is wanted, such as `mon a on node1`, and its trouble. */
@@ -81,5 +86,7 @@ function sayDetail(detail: string | undefined): string {
     .trim()
     .replace(/(?<![.;])[.;]+$/, "");
   if (text === "") return "";
-  return `: ${text.length <= longestDetail ? text : `${text.slice(0, longestDetail - 1)}…`}`;
+  if (text.length <= longestDetail) return `: ${text}`;
+  // a part of a key no longer looks like one
+  return `: ${withoutSecrets(text).slice(0, longestDetail - 1)}…`;
 }

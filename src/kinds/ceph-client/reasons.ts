@@ -7,11 +7,15 @@ export const clientReasons = {
     helps: "delete one of the two; the user stays as long as the other exists",
   },
   KeyTypeRefused: {
+    severity: "fault",
+    isInSpec: true,
     meaning: "Ceph does not support or does not accept keys of the type in the spec",
     helps:
       "set `security.cephx.keyType` to another type, or let Ceph accept this one as the message says",
   },
   SecretTaken: {
+    severity: "fault",
+    isInSpec: true,
     meaning: "the Secret for the key exists and belongs to another object",
     helps: "set `secretName` to another name",
   },

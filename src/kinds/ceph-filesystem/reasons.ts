@@ -34,6 +34,8 @@ export const filesystemReasons = {
       "to get an earlier file system back, run the commands in the message; a pool with another name in the spec starts empty",
   },
   PoolTaken: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "a pool in the spec exists and belongs to another service or file system; the operator does not touch it",
     helps: "choose another pool name",
@@ -45,11 +47,13 @@ export const filesystemReasons = {
       "name its pools in the spec, or create a file system with another name and move the files",
   },
   FilesystemFailed: {
+    severity: "outage",
     meaning:
       "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",
     helps: "bring it back with `ceph fs set <name> joinable true`, or `… down false`",
   },
   FilesystemDamaged: {
+    severity: "outage",
     meaning: "a rank is marked damaged: its metadata cannot be read",
     helps:
       "see Ceph's page on disaster recovery of CephFS; `ceph health detail` names what is damaged",

@@ -18,6 +18,8 @@ export const objectStoreReasons = {
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
   ZoneHasBuckets: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "a change of `zone.name` would move the RGWs away from their buckets; the operator changes nothing in the store",
     helps: "undo the change, and create another store for the other zone",
@@ -28,11 +30,14 @@ export const objectStoreReasons = {
     helps: "create or correct the Secret; the operator then continues by itself",
   },
   CertificateExpired: {
+    severity: "outage",
     meaning:
       "the certificate of the RGWs has expired, so clients that check it cannot connect; a warning precedes this by up to 14 days",
     helps: "put a new certificate into the Secret; the operator then restarts the RGWs",
   },
   OptionRefused: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
     helps: "correct or remove the option; the operator sets the others",

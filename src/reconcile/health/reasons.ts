@@ -6,21 +6,25 @@ import type { Meanings } from "../status/meanings.ts";
  */
 export const healthReasons = {
   ClientsPaused: {
+    severity: "outage",
     meaning: "a user has stopped all reads and writes with `ceph osd set pause`",
     helps: "run `ceph osd unset pause`",
   },
   PlacementGroupsInactive: {
+    severity: "outage",
     meaning:
       "placement groups have been inactive for 10 s, usually because too few of their OSDs are up, or have been peering for 60 s; for a CephCluster, some of every pool, or any while OSDs are down",
     helps:
       "bring back the OSDs that are down in `ceph osd tree`; if all are up, check the network between them",
   },
   OSDsFull: {
+    severity: "outage",
     meaning:
       "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
     helps: "add OSDs, or [make room](../operating.md#a-full-cluster)",
   },
   PoolQuotaReached: {
+    severity: "outage",
     meaning: "a pool has reached its quota, and Ceph holds all writes to it. Reads still work",
     helps: "raise `quotas` in the pool's spec, or delete data",
   },

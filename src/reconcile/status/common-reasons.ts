@@ -7,6 +7,8 @@ import type { EventMeanings, Meanings } from "./meanings.ts";
 export const commonReasons = {
   ReconcileSucceeded: { meaning: "the object matches its spec", helps: "–" },
   InvalidSpec: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "a field of the spec has an invalid value; the message names the field, its value and what is allowed",
     helps:
@@ -19,6 +21,7 @@ export const commonReasons = {
       "delete objects of this kind that are no longer needed; the operator continues within a minute",
   },
   ClusterMissing: {
+    severity: "fault",
     meaning: "there is no CephCluster in the namespace",
     helps: "create a CephCluster, or create the object in the namespace of one",
   },
@@ -45,6 +48,7 @@ export const commonReasons = {
       "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
   },
   MissingRights: {
+    severity: "fault",
     meaning:
       "the operator lacks a permission, usually because the namespace has no Role `rook-ceph-operator` with its binding; other clusters are not affected",
     helps: "run the command in the message; the operator continues within 10 s",
@@ -74,6 +78,7 @@ export const commonReasons = {
     helps: "–",
   },
   NotReconciled: {
+    severity: "warning",
     meaning:
       "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is [shut down](../shutdown.md); `Ready` is Unknown, because the operator does not reconcile the object",
     helps: "remove the label, let the command finish, or run `jackdaw start`",

@@ -32,6 +32,8 @@ export interface Cause
   readonly link?: LinkName;
   /** Set if the wait may be intended, or no matter of Ceph. */
   readonly isDoubtful?: boolean;
+  /** Set if `because` is only a hint unless the error has the words of its row. */
+  readonly isGuess?: boolean;
   /** Whether it ends by itself. */
   readonly isPassing?: boolean;
 }

@@ -1,4 +1,4 @@
-// What a driver has logged about a wait whose events say only that a call hangs, or say nothing.
+// Which containers of a driver work on a wait, and what they have logged about a call that hangs.
 
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { type Advice, advise } from "../../../daemons/diagnosis/advice.ts";
@@ -6,7 +6,8 @@ import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import type { Look } from "../look.ts";
 import { type CsiObjects, podsOf } from "../observe/csi.ts";
-import { errorsOfContainer, mostRead } from "../observe/logs.ts";
+import { errorsIn, keyOfContainer, logOf, mostRead } from "../observe/logs.ts";
+import type { Container } from "../problem.ts";
 import type { Failure, Wait } from "./waits.ts";
 
 /**
@@ -27,9 +28,40 @@ export function helpWithSidecar({ message }: Pick<Failure, "message">): Advice[]
   return known === undefined ? [] : [advise(known)];
 }
 
+/** The containers of a driver that work on a wait: first its plugin, and then a sidecar. */
+export function containersOfWait(csi: CsiObjects, wait: Wait): Container[] {
+  const { stage, driver, pod, failures } = wait;
+  if (stage === "release") return [];
+  const provisioners = podsOf(csi, driver, "provisioner").filter(isReady);
+  const plugins = podsOf(csi, driver, "plugin").filter(
+    (each) => isReady(each) && each.spec?.nodeName === pod?.spec?.nodeName,
+  );
+  const hasReachedDriver = failures.some(({ message }) => message.includes("rpc error"));
+  const needsSidecar = !hasReachedDriver && stage !== "unmount" && stage !== "use";
+  const named = (pods: typeof plugins, name: string) => pods.map((each) => ({ pod: each, name }));
+  return [
+    ...named(pod === undefined ? provisioners : plugins, `csi-${typeOf(driver)}plugin`),
+    ...named(needsSidecar ? provisioners : [], sidecars[stage] ?? "csi-provisioner"),
+  ];
+}
+
+/** The id of the driver's requests for a wait's volume. */
+const requestOf = ({ volume, claim }: Wait) =>
+  volume?.spec?.csi?.volumeHandle ?? `pvc-${claim?.metadata.uid}`;
+
+/** How the logs of a driver and of its sidecars name the volume of a wait. */
+export function namesOfWait(wait: Wait): string[] {
+  const { volume, claim, claimPath } = wait;
+  return [
+    `Req-ID: ${requestOf(wait)} `,
+    volume?.metadata.name ?? `pvc-${claim?.metadata.uid}`,
+    claimPath,
+  ];
+}
+
 /**
- * The waits, of which the first have the telling error of their driver as a further failure. Each
- * log is read once.
+ * If the events of a wait say only that a call hangs, the error with which that began is in the
+ * driver's log. The first such waits get it as a further failure, so that it can name their cause.
  */
 export async function withDriverErrors(
   look: Look,
@@ -37,50 +69,25 @@ export async function withDriverErrors(
   waits: readonly Wait[],
 ): Promise<Wait[]> {
   const logs = new Map<string, Promise<string[]>>();
-  const errorsOf = async (pods: ReturnType<typeof podsOf>, container: string) => {
-    const asking = pods.filter(isReady).map(async (pod) => {
-      const key = `${pod.metadata.name}/${container}`;
-      if (!logs.has(key) && logs.size < mostRead)
-        logs.set(key, errorsOfContainer(look, pod, container));
-      return (await logs.get(key)) ?? [];
-    });
-    return (await Promise.all(asking)).flat();
+  const errorsOf = (container: Container) => {
+    const key = keyOfContainer(container);
+    if (!logs.has(key) && logs.size < mostRead)
+      logs.set(key, logOf(look, container).then(errorsIn));
+    return logs.get(key) ?? Promise.resolve([]);
   };
   const explain = async (wait: Wait): Promise<Wait> => {
-    const { stage, driver, pod, claim, volume, failures } = wait;
-    if (
-      stage === "release" ||
-      stage === "use" ||
-      !failures.every(({ message }) => hangs.test(message))
-    )
-      return wait;
-    const provisioners = podsOf(csi, driver, "provisioner");
-    const plugins =
-      pod &&
-      podsOf(csi, driver, "plugin").filter(({ spec }) => spec?.nodeName === pod.spec?.nodeName);
-    const hasReachedDriver = failures.some(({ message }) => message.includes("rpc error"));
-    const [own, around] = await Promise.all([
-      errorsOf(plugins ?? provisioners, `csi-${typeOf(driver)}plugin`),
-      hasReachedDriver || stage === "unmount"
-        ? []
-        : errorsOf(provisioners, sidecars[stage] ?? "csi-provisioner"),
-    ]);
-    const request = `Req-ID: ${volume?.spec?.csi?.volumeHandle ?? `pvc-${claim?.metadata.uid}`} `;
-    const about = own.filter(
-      (line) =>
-        line.includes(request) && !/already exists|DeadlineExceeded|deadline exceeded/.test(line),
-    );
+    const { stage, failures } = wait;
+    if (stage === "use" || !failures.every(({ message }) => hangs.test(message))) return wait;
+    const errors = (await Promise.all(containersOfWait(csi, wait).map(errorsOf))).flat();
+    const isAboutVolume = (line: string) =>
+      line.includes(`Req-ID: ${requestOf(wait)} `) &&
+      !/already exists|DeadlineExceeded|deadline exceeded/.test(line);
     const message =
-      about.at(-1)?.replace(/^.*?Req-ID: \S+ /, "") ??
-      around.findLast((line) => ofSidecar.test(line));
+      errors.findLast(isAboutVolume)?.replace(/^.*?Req-ID: \S+ /, "") ??
+      errors.findLast((line) => ofSidecar.test(line) && !line.includes("Req-ID: "));
     if (message === undefined) return wait;
-    return {
-      ...wait,
-      failures: [
-        { message: `the driver logs: ${message}`, at: failures[0]?.at ?? look.clock.now() },
-        ...failures,
-      ],
-    };
+    const at = failures[0]?.at ?? look.clock.now();
+    return { ...wait, failures: [{ message: `the driver logs: ${message}`, at }, ...failures] };
   };
   return Promise.all(waits.map(explain));
 }

@@ -34,7 +34,7 @@ const withWords: readonly Sample[] = [
   ["mount", "stat /var/lib/kubelet/1/globalmount: permission denied", "MountBroken"],
   ["mount", "driver name x not found in the list of registered CSI drivers", "DriverNotOnNode"],
   ["mount", ofMap("rbd: failed to load rbd kernel module (1)"), "KernelModuleMissing"],
-  ["mount", ofMap("RBD image feature set mismatch."), "KernelTooOld"],
+  ["mount", ofMap("RBD image feature set mismatch."), "FeaturesRefused"],
   ["mount", "adding ceph secret key to kernel failed: Invalid argument", "KernelRefusesOptions"],
   ["mount", "wrong fs type, bad option, bad superblock on /dev/rbd0", "FilesystemCorrupt"],
   ["mount", "staging path /var/lib/k0s/globalmount does not exist on node", "KubeletFolderDiffers"],
@@ -53,7 +53,7 @@ const withWords: readonly Sample[] = [
 ];
 
 const vague: readonly Sample[] = [
-  ["mount", "rbd: map failed: (6) No such device or address", "KernelTooOld"],
+  ["mount", "rbd: map failed: (6) No such device or address", "FeaturesRefused"],
   ["mount", "rbd: map failed: (22) Invalid argument", "KernelRefusesOptions"],
   ["mount", "rbd: map failed: (30) Read-only file system", "NodeLacksDevices"],
   ["mount", "mount error 2 = No such file or directory", "VolumeGone"],

@@ -4,7 +4,6 @@
 import { csiGroup } from "../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../daemons/lookups.ts";
-import { firstKernelWith } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Observed } from "../observe.ts";
 import {
   type Cause,
@@ -17,7 +16,7 @@ import {
 } from "./cause.ts";
 import { hangs, helpWithSidecar } from "./driver-logs.ts";
 import { obstacleOf } from "./hang-causes.ts";
-import { oldKernelCause, refusalCause } from "./kernel-causes.ts";
+import { featureCause, oldKernelCause, refusalCause } from "./kernel-causes.ts";
 import { loginCause, refusedCause, unnamedCause } from "./login-causes.ts";
 import { brokenMountCause, inUseCause, oldLockCause } from "./node-causes.ts";
 import { inUsePattern } from "./observe.ts";
@@ -252,16 +251,7 @@ const ofNodes: readonly Row[] = [
     pattern: /feature set mismatch|unsupported krbd Feature/,
     vague: /map failed: \(6\)/,
     stage: "mount",
-    cause: (seen, wait) =>
-      oldKernelCause(seen, wait) ?? {
-        code: "KernelTooOld",
-        because: `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`,
-        help: [
-          advise(
-            `update the kernel to ${firstKernelWith["object-map"]} or later, or use a class whose imageFeatures is only layering`,
-          ),
-        ],
-      },
+    cause: (seen, wait) => oldKernelCause(seen, wait) ?? featureCause(seen, wait),
   },
   {
     pattern: /adding ceph secret key to kernel failed/,
@@ -304,6 +294,7 @@ const ofNodes: readonly Row[] = [
     stage: "mount",
     cause: (_seen, wait) => ({
       code: "NodeLacksDevices",
+      isGuess: true,
       because: `the driver on node ${nodeNameOf(wait)} cannot use the kernel's /dev or /sys`,
       help: [
         advise(
@@ -366,12 +357,16 @@ const ofNodes: readonly Row[] = [
     stage: "mount",
     cause: () => ({
       code: "VolumeGone",
+      isGuess: true,
       link: "Volume",
       because: "Ceph does not have its image or subvolume, or the driver's record of it",
       help: [advise("compare the volumes with what Ceph has", command`jackdaw volumes -o wide`)],
     }),
   },
 ];
+
+/** The driver runs cryptsetup only once the key service has given it the passphrase. */
+const hasPassphrase = ({ failures }: Wait) => failures[0]?.message.includes("cryptsetup") === true;
 
 const ofAccess: readonly Row[] = [
   {
@@ -430,9 +425,11 @@ const ofAccess: readonly Row[] = [
     vague: /encryption kms|passphrase|cryptsetup/i,
     cause: (seen, wait) => ({
       code: "EncryptionFailed",
-      because: "the driver cannot get or use the volume's passphrase",
+      because: undefined,
       help: [
-        advise("check encryptionKMSID of the class, and the key service that it names"),
+        ...(hasPassphrase(wait)
+          ? []
+          : [advise("check encryptionKMSID of the class, and the key service that it names")]),
         readLog(seen, wait.driver, nodeNameOf(wait)),
       ],
     }),
@@ -458,7 +455,11 @@ export function rowFor(at: Stage, message: string): Row | undefined {
 export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
   for (const { message } of wait.failures) {
     const row = rowFor(wait.stage, message);
-    if (row !== undefined) return { detail: message, ...row.cause(seen, wait) };
+    if (row === undefined) continue;
+    const cause = { detail: message, ...row.cause(seen, wait) };
+    if (!cause.isGuess || row.pattern?.test(message)) return cause;
+    const hint = advise(`this error may mean that ${cause.because}`);
+    return { ...cause, because: undefined, help: [hint, ...cause.help] };
   }
   return undefined;
 }

@@ -16,7 +16,7 @@ import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
 import { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../kube/index.ts";
 import { decide } from "../decide.ts";
-import { observe } from "../observe.ts";
+import { examine } from "../examine.ts";
 import { VolumeSnapshot } from "./snapshots.ts";
 
 const lacksKind =
@@ -298,7 +298,10 @@ describe("facts explain", () => {
       ],
       [
         { boundVolumeSnapshotContentName: "b" },
-        [`csi-snapshotter logs: ${lacksKind}`],
+        [
+          "the driver has not answered",
+          `container csi-snapshotter of Pod provisioner logs: ${lacksKind}`,
+        ],
         "csi-snapshotter",
       ],
     ].map(([status, details, sidecar]) => ({ status, details, sidecar })),
@@ -317,8 +320,10 @@ describe("facts explain", () => {
       });
     }
     const reader = {
-      read: async () =>
-        sidecar === "csi-snapshotter" ? `E0206 19:27:25.1 1 reflector.go:1] ${lacksKind}` : "",
+      read: async (path: string) =>
+        sidecar === "csi-snapshotter" && path.includes(sidecar)
+          ? `E0206 19:27:25.1 1 reflector.go:1] ${lacksKind}`
+          : "",
     };
     const metadata = { ...keyOf("shop/daily"), creationTimestamp: timeAt(-600) };
     const snapshot = { metadata, spec: { source: { persistentVolumeClaimName: "db" } }, status };
@@ -326,7 +331,7 @@ describe("facts explain", () => {
       kind.kind === VolumeSnapshot.kind
         ? Promise.resolve([snapshot])
         : kube.list(kind, selection)) as typeof kube.list;
-    const seen = await observe({
+    const seen = await examine({
       kube: { ...kube, list },
       connector: world.ceph,
       clock: world.clock,
@@ -334,6 +339,8 @@ describe("facts explain", () => {
       reader,
     });
 
-    expect(problemsOf(decide(seen)).map(({ detail }) => detail)).toEqual(details);
+    expect(
+      problemsOf(decide(seen)).flatMap(({ detail, evidence }) => [detail, ...evidence]),
+    ).toEqual(details);
   });
 });

@@ -132,3 +132,15 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
     oldKernelCause(seen, wait) ?? { code, because: `${kernel} refuses an option or the key`, help }
   );
 }
+
+/** The kernel refuses a feature of an image, and no feature of its class explains that. */
+export function featureCause(seen: Observed, wait: Wait): Cause {
+  const because = `the kernel of node ${nodeNameOf(wait)} lacks a feature of the image`;
+  const disable = advise(
+    "disable the feature that the error or dmesg names with rbd feature disable, or use the mounter rbd-nbd; mirroring may need journaling",
+  );
+  if (!kernelLacks(nodeOf(seen, wait), "object-map"))
+    return { code: "FeaturesRefused", because, help: [disable], isGuess: true };
+  const update = advise(`update the kernel to ${firstKernelWith["object-map"]} or later`);
+  return { code: "KernelTooOld", because, help: [update, disable] };
+}

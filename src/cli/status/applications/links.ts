@@ -11,6 +11,7 @@ import type { Observed } from "../observe.ts";
 import { type LinkName, parametersOf } from "./cause.ts";
 import { isOn, rootOf } from "./ceph-clients.ts";
 import { causeOf } from "./problems.ts";
+import { isUnwell } from "./unready-pods.ts";
 import { attachedTo, isDue, isMounting, pathOf, type Stage, usesClaim, volumeOf } from "./waits.ts";
 
 /**
@@ -53,6 +54,7 @@ export function concernsSubject(
   return (
     subject === undefined ||
     code === "Incomplete" ||
+    code === "PodNotReady" ||
     claims.some((claim) => subject.claims.includes(claim))
   );
 }
@@ -136,7 +138,8 @@ function podLinks(
   const who = sayObjects(pods.map(({ metadata }) => metadata.name));
   if (names.length === 0)
     return [open("Pod", pods.length === 0 ? "none uses the claim" : `${who}, without a node`)];
-  const onPod = ok("Pod", `${who} on ${sayObjects(names)}`);
+  const place = `${who} on ${sayObjects(names)}`;
+  const onPod = pods.some(isUnwell) ? open("Pod", `${place}, not ready`) : ok("Pod", place);
   if (volume === undefined) return [onPod];
   const attached = attachedTo(seen.nodes, volume).map(({ metadata }) => metadata.name);
   const registered = names.filter((name) =>

@@ -35,7 +35,7 @@ describe("a Pod that cannot mount", () => {
     ],
     [
       "RBD image feature set mismatch. rbd: map failed: (6) No such device or address",
-      "KernelTooOld",
+      "FeaturesRefused",
     ],
     ["rbd: sysfs write failed rbd: map failed: (22) Invalid argument", "KernelRefusesOptions"],
     ["rbd: sysfs write failed rbd: map failed: (1) Operation not permitted", "KeyRefused"],

@@ -21,7 +21,7 @@ import {
   typeOf,
 } from "../../../csi/observe/volumes.ts";
 import { named } from "../../../daemons/lookups.ts";
-import { hasEnded, runningSince } from "../../../daemons/pod/pods.ts";
+import { hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import {
   DaemonSet,
@@ -68,6 +68,8 @@ export interface Applications {
     | undefined;
   /** Those that are overdue; with a subject, all of its own. */
   readonly waits: readonly Wait[];
+  /** Without a subject: Pods with volumes of the cluster that have not been ready for minutes. */
+  readonly unready: readonly Stored<Pod>[];
   /**
    * By the path of a claim, the Pods that use it on the nodes that matter. It has only the first
    * claims that wait.
@@ -120,7 +122,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
   const isUsed = csi.ownClasses.length + csi.volumes.length > 0;
   const ceph = isUsed ? await reach(look, around) : undefined;
   const hasFiles = csi.driverNames.some((driver) => typeOf(driver) !== "rbd");
-  const [{ subject, waits }, osdMap, fsMap] = await Promise.all([
+  const [{ subject, waits, unready }, osdMap, fsMap] = await Promise.all([
     observeWaits(look, csi),
     ceph && orUndefined(osdDump(ceph)),
     ceph && hasFiles ? orUndefined(fsDump(ceph)) : undefined,
@@ -165,6 +167,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
   return {
     subject,
     waits: [...cutOffWaits, ...waits],
+    unready,
     users,
     daemonSets,
     logins,
@@ -192,7 +195,7 @@ async function reach(look: Look, { mons }: Around): Promise<Ceph | undefined> {
 async function observeWaits(
   look: Look,
   csi: CsiObjects,
-): Promise<Pick<Applications, "subject" | "waits">> {
+): Promise<Pick<Applications, "subject" | "waits" | "unready">> {
   const listed = await observePods(look, csi);
   const subject = look.subject && withParts(look.subject, listed);
   const claims =
@@ -217,8 +220,12 @@ async function observeWaits(
     (wait) =>
       withEvents(wait, wait.stage === "release" || wait.stage === "unmount" ? [] : events) ?? [],
   );
+  const isLate = (pod: Stored<Pod>) =>
+    !isReady(pod) && !hasEnded(pod) && now - readySince(pod) >= patience.silentMs;
+  const hasOwnVolume = (pod: Stored<Pod>) => podWaits(csi, pod, "use").length > 0;
   return {
     subject,
+    unready: subject === undefined ? listed.filter(isLate).filter(hasOwnVolume) : [],
     waits: await withDriverErrors(
       look,
       csi,
@@ -237,10 +244,11 @@ async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> 
   if (subject !== undefined)
     return (await read(look, kube.list(Pod, { namespace: subject.namespace }), unchecked)) ?? [];
   if (csi.volumes.length === 0) return [];
-  const [pending, events = [], ofKills = [], ...ended] = await Promise.all([
+  const [pending, events = [], ofKills = [], ofCrashes = [], ...ended] = await Promise.all([
     read(look, kube.list(Pod, { fields: { "status.phase": "Pending" } }), unchecked),
     read(look, kube.list(Event, { fields: { reason: "FailedMount" } }), ofEvents),
     read(look, kube.list(Event, { fields: { reason: "FailedKillPod" } }), ofEvents),
+    read(look, kube.list(Event, { fields: { reason: "BackOff" } }), ofEvents),
     // a deleted Pod has one of these phases from the end of its containers until its volumes are
     // unmounted
     ...["Succeeded", "Failed"].map((phase) =>
@@ -249,7 +257,7 @@ async function observePods(look: Look, csi: CsiObjects): Promise<Stored<Pod>[]> 
   ]);
   if (pending === undefined) return [];
   const known = new Set(pending.map(pathOf));
-  const others = podsInEvents(csi, [...events, ...ofKills], look.clock.now()).filter(
+  const others = podsInEvents(csi, [...events, ...ofKills, ...ofCrashes], look.clock.now()).filter(
     ({ namespace, name }) => !known.has(`${namespace}/${name}`),
   );
   const found = await Promise.all(

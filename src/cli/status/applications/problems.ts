@@ -5,15 +5,15 @@ import { filesystemIn, isServed } from "../../../ceph/commands/fs.ts";
 import { hasFlag } from "../../../ceph/commands/pool.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
-import { named } from "../../../daemons/lookups.ts";
+import { lookupBy, named } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
+import type { PersistentVolumeClaim } from "../../../kube/index.ts";
 import { healthFaults } from "../../../reconcile/health/faults.ts";
 import { sayObjects } from "../../../text.ts";
 import { podsOf, workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
 import { helpToWait, type Problem } from "../problem.ts";
-import { shorten } from "../shorten.ts";
+import { readPart, shorten } from "../shorten.ts";
 import { type Topic, topicOfFault } from "../topics.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
 import {
@@ -27,6 +27,7 @@ import {
   staticCause,
   unmountCause,
 } from "./class-causes.ts";
+import { containersOfWait, namesOfWait } from "./driver-logs.ts";
 import { errorCause, lastCause } from "./error-causes.ts";
 import { fenceCause, nodeCause } from "./node-causes.ts";
 import { attachedTo, isOverdue, pathOf, patience, type Stage, type Wait } from "./waits.ts";
@@ -192,13 +193,26 @@ function keyOf(wait: Wait, { because, detail, follows }: Cause): string {
   return JSON.stringify([wait.stage === "use" ? "mount" : wait.stage, wait.driver, follows, words]);
 }
 
+const claimsAt = lookupBy((claim: PersistentVolumeClaim) => pathOf(claim));
+
 function problemsOfWaits(
+  { csi }: Observed,
   all: readonly { readonly wait: Wait; readonly cause: Cause }[],
 ): Problem[] {
   return [...Map.groupBy(all, ({ wait, cause }) => keyOf(wait, cause)).values()].flatMap(
     (group) => {
       const waits = group.map(({ wait }) => wait);
-      return group.slice(0, 1).map(({ wait, cause }) => problemOf(wait.stage, waits, cause));
+      return group.slice(0, 1).map(({ wait, cause }) => ({
+        ...problemOf(wait.stage, waits, cause),
+        involves: {
+          containers: containersOfWait(csi, wait),
+          names: namesOfWait(wait),
+          objects: waits.flatMap(({ pod, claimPath }) => [
+            ...(pod === undefined ? [] : [pod]),
+            ...claimsAt(csi.claims, claimPath),
+          ]),
+        },
+      }));
     },
   );
 }
@@ -214,7 +228,7 @@ export function ownClassProblems(seen: Observed): Problem[] {
   });
   // beside a Ceph that answers, other daemons have troubles of their own
   const explains: Topic[] = seen.ceph.type === "answered" ? ["devices"] : ["mon", "stores"];
-  return problemsOfWaits(all).map((problem) => ({ ...problem, isOfTenant: false, explains }));
+  return problemsOfWaits(seen, all).map((problem) => ({ ...problem, isOfTenant: false, explains }));
 }
 
 /**
@@ -224,7 +238,7 @@ export function ownClassProblems(seen: Observed): Problem[] {
 export function applicationProblems(seen: Observed): Problem[] {
   const waits = seen.applications.waits.filter((wait) => ownClassCause(seen, wait) === undefined);
   const all = waits.map((wait) => ({ wait, cause: causeOf(seen, wait) }));
-  const problems = problemsOfWaits(all);
+  const problems = problemsOfWaits(seen, all);
   const told = new Set(all.map(({ cause }) => cause.because));
   if (seen.applications.subject !== undefined) return [...missingClaims(seen), ...problems];
   return [
@@ -264,7 +278,7 @@ function missingClaims({ applications: { subject }, csi, gaps }: Observed): Prob
 function problemOf(
   stage: Stage,
   waits: readonly Wait[],
-  { because, isPassing, isDoubtful, link: _link, detail, help, ...rest }: Cause,
+  { because, isPassing, isDoubtful, isGuess: _isGuess, link: _link, detail, help, ...rest }: Cause,
 ): Problem {
   const [noun, one, several] = symptoms[stage];
   const names = [
@@ -297,7 +311,7 @@ function problemOf(
 
 /** An error as the screen shows it: short, and without secrets. */
 export function formatError(error: string): string {
-  const text = withoutSecrets(error)
+  const text = readPart(error)
     .replace(/^\(combined from similar events\): /, "")
     .replace(/All attempts fail:.*#\d+: /s, "")
     .replace(/rpc error: code = \w+ desc = /, "")

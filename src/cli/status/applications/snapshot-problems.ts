@@ -1,19 +1,70 @@
+import { typeOf } from "../../../csi/observe/volumes.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { sayObjects } from "../../../text.ts";
-import { podsOf, workloadOf } from "../observe/csi.ts";
+import { isReady, timeOf } from "../../../daemons/pod/pods.ts";
+import type { Stored } from "../../../kube/index.ts";
+import { plural, sayAre, sayObjects } from "../../../text.ts";
+import { type CsiObjects, podsOf, workloadOf } from "../observe/csi.ts";
 import type { Observed } from "../observe.ts";
-import type { Problem } from "../problem.ts";
-import { readPart } from "../shorten.ts";
+import type { Involved, Problem } from "../problem.ts";
 import { topicOf } from "./cause.ts";
 import { helpWithSidecar } from "./driver-logs.ts";
 import { formatError } from "./problems.ts";
 import { driverOf, type VolumeSnapshot } from "./snapshots.ts";
 import { pathOf } from "./waits.ts";
 
-/** The snapshots that are not ready, in one warning for each driver and error. */
-export function snapshotProblems({ snapshots, csi, operatorNamespace }: Observed): Problem[] {
+type Snapshot = Stored<VolumeSnapshot>;
+
+/** Warnings about the snapshots that are not ready, and about those that are not deleted. */
+export function snapshotProblems(seen: Observed): Problem[] {
+  const { deleted = [], unready = [] } = Object.groupBy(seen.snapshots, ({ metadata }) =>
+    metadata.deletionTimestamp === undefined ? "unready" : "deleted",
+  );
+  return [...unreadyProblems(seen, unready), ...deletionProblems(seen, deleted)];
+}
+
+/** The driver takes and deletes snapshots in its provisioner, at the request of a sidecar. */
+function involvedWith(csi: CsiObjects, first: Snapshot, all: readonly Snapshot[]): Involved {
+  const driver = driverOf(csi, first);
+  const pods = podsOf(csi, driver, "provisioner").filter(isReady);
+  return {
+    containers: ["csi-snapshotter", `csi-${typeOf(driver)}plugin`].flatMap((name) =>
+      pods.map((pod) => ({ pod, name })),
+    ),
+    names: [first.metadata.uid],
+    objects: all,
+  };
+}
+
+function deletionProblems({ csi }: Observed, snapshots: readonly Snapshot[]): Problem[] {
+  const [first] = snapshots;
+  if (first === undefined) return [];
+  const { namespace, name, deletionTimestamp } = first.metadata;
+  return [
+    {
+      severity: "warning",
+      code: "SnapshotNotDeleted",
+      summary: `${plural(snapshots.length, "Snapshot")} ${sayAre(snapshots.map(pathOf))} not deleted`,
+      detail: first.status?.error?.message && formatError(first.status.error.message),
+      since: timeOf(deletionTimestamp),
+      help: [
+        advise(
+          "a snapshot stays while a claim is being created from it, or until the snapshot controller and the driver have removed it; see its events",
+          command`kubectl -n ${namespace} describe volumesnapshot ${name}`,
+        ),
+      ],
+      involves: involvedWith(csi, first, snapshots),
+      isOfTenant: true,
+    },
+  ];
+}
+
+/** One warning for each driver and error. */
+function unreadyProblems(
+  { csi, operatorNamespace }: Observed,
+  snapshots: readonly Snapshot[],
+): Problem[] {
   const errorOf = ({ status }: VolumeSnapshot) =>
-    status?.error?.message && formatError(readPart(status.error.message));
+    status?.error?.message && formatError(status.error.message);
   const isTaken = ({ status }: VolumeSnapshot) =>
     status?.boundVolumeSnapshotContentName !== undefined;
   const keyOf = (each: VolumeSnapshot) =>
@@ -68,6 +119,7 @@ export function snapshotProblems({ snapshots, csi, operatorNamespace }: Observed
           : known.length > 0
             ? known
             : [ofClass, ...(isTaken(first) ? [ofSidecar] : [])],
+        involves: involvedWith(csi, first, [first, ...others]),
         isOfTenant: true,
         follows: isTaken(first)
           ? [topicOf(driver, "provisioner"), "inactive", "osdsFull", "paused"]

@@ -70,7 +70,7 @@ Class     ok      block
 Pool      ok      images
 Driver    ok      rook-ceph.rbd.csi.ceph.com, 1 of 1 provisioners ready
 Volume    ok      pvc-block
-Pod       ok      app-0 on node2
+Pod       -       app-0 on node2, not ready
 Attach    ok      to node2
 Plugin    ok      registered on node2
 Mount     -       not done for app-0

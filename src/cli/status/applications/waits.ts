@@ -317,16 +317,19 @@ export const lastTimeOf = ({ series, lastTimestamp, eventTime, metadata }: Event
   timeOf(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp) ?? 0;
 
 /**
- * The Pods of which a kubelet has lately said that it cannot mount one of the cluster's volumes, or
- * cannot end them.
+ * The Pods of which a kubelet has lately said that it cannot mount one of the cluster's volumes,
+ * cannot end them, or keeps restarting them in a namespace that has such volumes.
  */
 export function podsInEvents(
   { volumes }: CsiObjects,
   events: readonly Event[],
   now: number,
 ): { namespace: string; name: string }[] {
-  const isOwn = ({ reason, message = "" }: Event) =>
-    reason === "FailedKillPod" || named(volumes, volumeIn(message)).length > 0;
+  const namespaces = new Set(volumes.map(({ spec }) => spec?.claimRef?.namespace));
+  const isOwn = ({ reason, message = "", involvedObject }: Event) =>
+    reason === "BackOff"
+      ? namespaces.has(involvedObject.namespace)
+      : reason === "FailedKillPod" || named(volumes, volumeIn(message)).length > 0;
   const pods = events
     .filter((event) => now - lastTimeOf(event) < togetherMs && isOwn(event))
     .flatMap(({ involvedObject: { namespace, name } }) =>

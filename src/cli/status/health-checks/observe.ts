@@ -19,11 +19,11 @@ import {
 } from "../../../ceph/commands/osd.ts";
 import { type InconsistentObject, inconsistentObjects } from "../../../ceph/commands/pg.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { Pod, type Stored } from "../../../kube/index.ts";
 import type { HealthFacts } from "../../../reconcile/health/observe.ts";
 import { type Look, read } from "../look.ts";
 import { placeInStack } from "../observe/logs.ts";
+import { shorten } from "../shorten.ts";
 import { daemonsIn, type Mentioned, pgIn, statesIn } from "./mentions.ts";
 
 /** One of Ceph's health checks. */
@@ -132,7 +132,7 @@ function lastCrashOf(code: string, crashes: readonly Crash[]): string[] {
       : `: ${backtrace.at(-1) ?? ""}`;
   return why === ""
     ? []
-    : [withoutSecrets(`the last crash was of ${mgr_module ?? entity_name}${why}`).slice(0, 300)];
+    : [shorten(`the last crash was of ${mgr_module ?? entity_name}${why}`, 300)];
 }
 
 /**

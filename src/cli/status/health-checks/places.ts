@@ -9,6 +9,7 @@ import { osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
 import type { Deployment, KubeObject, Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
+import { shorten } from "../shorten.ts";
 import { type Mentioned, nameOf, pgIn } from "./mentions.ts";
 import { type CheckFacts, mostShown } from "./observe.ts";
 
@@ -59,7 +60,7 @@ export function commonNodeOf(
 export function formatLines(facts: CheckFacts, lines: readonly string[]): string[] {
   const shown = lines.slice(0, mostShown).map((line) => {
     const pool = poolOf(facts, pgIn(line) ?? "");
-    const short = line.length > longestLine ? `${line.slice(0, longestLine)}…` : line;
+    const short = shorten(line, longestLine);
     return pool === undefined ? short : `${short} (pool ${visible(pool.pool_name)})`;
   });
   return lines.length > mostShown

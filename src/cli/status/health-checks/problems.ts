@@ -6,6 +6,7 @@ import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.
 import { labelled, named as withName } from "../../../daemons/lookups.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
 import { quoteCode } from "../catalog.ts";
+import { mainContainerOf } from "../involved.ts";
 import { isRook } from "../observe/operator.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import { helpToWait, type Problem, type Severity } from "../problem.ts";
@@ -86,11 +87,15 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   const { code, message, lines } = check;
   const daemons = daemonsOf(check, around);
   const row = rowOf(code);
+  const containers = daemons
+    .slice(0, mostShown)
+    .flatMap((daemon) => mainContainerOf(podOf(around, daemon)));
   const common = {
     code: quoteCode(code),
     summary: `Ceph reports ${code}: ${message}`,
     evidence: [...formatLines(around, lines), ...formatPlaces(around, daemons)],
     isCheck: true,
+    ...(containers.length > 0 && { involves: { containers } }),
     fallback: advise("for details", command`ceph health detail`),
   };
   if (row === undefined)

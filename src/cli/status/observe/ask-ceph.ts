@@ -2,6 +2,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../../../ceph/commands/crush.ts";
+import type { FsMap } from "../../../ceph/commands/fs.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { type Deployment, missingRight, type Stored } from "../../../kube/index.ts";
 import { cephIdentity } from "../../../reconcile/cluster/ceph-identity.ts";
@@ -76,4 +77,27 @@ export async function askCeph(
     }
   }
   return { type: "silent", hasMajority, words };
+}
+
+/**
+ * Whether Ceph's maps lack a daemon, or count it as down. Ceph names no standby mgr, so mgrs count
+ * only if none is active.
+ */
+export function isMissed(
+  ceph: CephAnswer,
+  fsMap: FsMap | undefined,
+  type: string,
+  id: string,
+): boolean {
+  if (ceph.type !== "answered") return ceph.type === "silent" && type === "mon";
+  const { quorum_names, mgrmap } = ceph.health.status;
+  if (type === "mon") return !quorum_names.includes(id);
+  if (type === "mgr") return !mgrmap.available;
+  if (type === "osd")
+    return ceph.checks.osdMap?.osds.some(({ osd, up }) => String(osd) === id && up === 0) === true;
+  const mdss = fsMap && [
+    ...fsMap.standbys,
+    ...fsMap.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info)),
+  ];
+  return type === "mds" && mdss?.every(({ name }) => name !== id) === true;
 }

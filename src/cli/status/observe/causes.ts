@@ -16,7 +16,7 @@ import { type Look, read } from "../look.ts";
 import { patienceMs } from "../problem.ts";
 import { rooksComplaints, rooksEntries, rooksLastingError } from "../rook/operator-log.ts";
 import { isWellUnderRook } from "../rook/status.ts";
-import { lastLineOf, withLastWords } from "./logs.ts";
+import { logOf, shown, withLastWords } from "./logs.ts";
 
 /**
  * What the command has found out by itself about objects that are not Ready. The maps are by the
@@ -97,7 +97,11 @@ export async function observeCauses(
   const reading = mayBeRook
     ? rooksEntries(unexplained.length > 0 ? look : { ...look, gaps: [] }, operatorPods)
     : [];
-  const [entries, lastLine] = await Promise.all([reading, late && lastLineOf(look, late)]);
+  const [entries, lines = []] = await Promise.all([
+    reading,
+    late && logOf(look, { pod: late, name: "provision" }),
+  ]);
+  const lastLine = lines.slice(-1).map(shown)[0];
   const complaints = rooksComplaints(entries, unexplained);
   const lastingError = rooksLastingError(entries, look.namespace, look.clock.now());
   return {

@@ -36,7 +36,7 @@ describe("a program that has ended", () => {
     expect(problemsOf(status)[0]).toMatchObject({
       detail:
         "exit code 139: Caught signal (Segmentation fault) in thread tp_osd_tp, in PGLog::trim",
-      evidence: ["its log also has: failed to read a hint"],
+      evidence: [expect.stringMatching(/ of Pod rook-ceph-osd-2\S+ logs: failed to read a hint$/)],
     });
     expect(remediesOf(status)).toMatch(/Ceph itself has crashed.*--previous/s);
   });
@@ -76,10 +76,10 @@ describe("a program that has ended", () => {
 
     expect(
       remediesOf(
-        await see([
-          "modprobe: ERROR: could not insert 'rbd': Exec format error",
-          "modprobe failed",
-        ]),
+        await see(
+          ["modprobe: ERROR: could not insert 'rbd': Exec format error", "modprobe failed"],
+          tenMinutes,
+        ),
       ),
     ).toContain("compressed");
     expect(asked.filter((path) => !path.includes("operator"))).toEqual([
@@ -122,7 +122,7 @@ describe("a program that runs", () => {
     ]);
 
     expect(problemsOf(status)[0]?.evidence[0]).toMatch(
-      /^Pod rook-ceph-mon-a\S+ logs: .*ignoring fsid/,
+      / of Pod rook-ceph-mon-a\S+ logs: .*ignoring fsid/,
     );
     expect(remediesOf(status)).toMatch(/^this mon and .*different clusters.*LimitNOFILE/s);
   });

@@ -1,17 +1,17 @@
 // What only logs say. They are read only when something is wrong, and their text is only shown.
 
+import { errorLines } from "../../../daemons/diagnosis/error-lines.ts";
 import { lastWords, tellingLines } from "../../../daemons/diagnosis/last-words.ts";
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { isKubeError, namespaceOf, type Pod, type Stored } from "../../../kube/index.ts";
 import { type Look, read } from "../look.ts";
-import { shorten } from "../shorten.ts";
+import type { Container } from "../problem.ts";
+import { readPart, shorten } from "../shorten.ts";
 
 /** The most Pods of one sort whose logs are read: each costs a request. */
 export const mostRead = 8;
+/** Lines that are read of a run. A crash of Ceph ends with some hundred about its threads. */
+const linesOfRun = 500;
 const mostBytes = 1024 * 1024;
-/** Characters of a log's entry that are read. */
-export const longestRead = 2000;
-
 /**
  * The prefix of an entry of Rook, with its level and its logger, and that of Kubernetes' libraries
  * and the drivers, with its level.
@@ -60,10 +60,10 @@ export async function tailOf(
   const unlessGone = (error: unknown) =>
     isKubeError(error) && error.code !== "forbidden" ? "" : Promise.reject(error);
   const log = (await read(look, asking.catch(unlessGone), "the errors in the logs of Pods")) ?? "";
-  return log.split("\n").flatMap((line) => (line.trim() === "" ? [] : line.slice(0, longestRead)));
+  return log.split("\n").flatMap((line) => (line.trim() === "" ? [] : readPart(line)));
 }
 
-export const shown = (line: string) => shorten(withoutSecrets(line.replace(goPrefix, "")));
+export const shown = (line: string) => shorten(line.replace(goPrefix, ""));
 
 /**
  * A log that ends with the signal that has killed its program, together with the thread and the
@@ -90,24 +90,74 @@ export function placeInStack(stack: string): string {
   return `${thread === undefined ? "" : ` in thread ${thread}`}${frame === undefined ? "" : `, in ${frame}`}`;
 }
 
+/** How a container's run has ended; undefined while it runs, or before its first run. */
+export function endOfRun({ pod, name }: Container) {
+  const { state, lastState, ready, restartCount = 0 } = statusOf(pod, name) ?? {};
+  // a container that keeps failing runs again for a while, without becoming ready
+  const isWell = state?.running !== undefined && (ready || restartCount < 2);
+  return isWell ? undefined : (state?.terminated ?? lastState?.terminated);
+}
+
+const statusOf = ({ status }: Pod, name: string) =>
+  [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(
+    (each) => each.name === name,
+  );
+
+/** Identifies a container among those of all namespaces. */
+export const keyOfContainer = ({ pod, name }: Container): string =>
+  `${namespaceOf(pod)}/${pod.metadata.name}/${name}`;
+
+/** The end of the run with which a container has ended, or the recent lines of one that runs. */
+export function logOf(look: Look, container: Container): Promise<string[]> {
+  const { pod, name } = container;
+  if (endOfRun(container) === undefined) return tailOf(look, pod, name, linesOfRun, "recent");
+  const isPresent = statusOf(pod, name)?.state?.terminated !== undefined;
+  return tailOf(look, pod, name, linesOfRun, isPresent ? "present" : "previous");
+}
+
+/** A log without stack traces, and without the dumps that follow a crash. */
+function withoutTraces(lines: readonly string[]): string[] {
+  const at = lines.findLastIndex((line) => crash.test(line));
+  return (at < 0 ? untilSignal(lines) : lines.slice(0, at + 1)).filter((line) => !trace.test(line));
+}
+
+/**
+ * A line without its prefix, and without the path of Ceph's source, which would fill the screen.
+ */
+const bare = (line: string) =>
+  line
+    .replace(quietError, "")
+    .replace(goPrefix, "")
+    .replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, "");
+
+/** The lines of a log that report an error, by their level or by their words. */
+export function errorsIn(lines: readonly string[]): string[] {
+  return withoutTraces(lines).flatMap((line) => {
+    const level = levelOf(line) ?? "";
+    if (/[ID]/.test(level)) return [];
+    const isError =
+      ["C", "E", "F", "W"].includes(level) || crash.test(line) || line.startsWith("Caught signal");
+    return isError ? errorLines(bare(line)) : tellingLines(bare(line));
+  });
+}
+
+/** The lines of a log that are neither traces nor for debugging. */
+export const plainLinesIn = (lines: readonly string[]): string[] =>
+  withoutTraces(lines)
+    .filter((line) => levelOf(line) !== "D" && line.trim() !== "")
+    .map(bare);
+
 /** The lines before a program's end that may say why it has ended. */
 function endOf(lines: readonly string[]): string {
-  const at = lines.findLastIndex((line) => crash.test(line));
-  const told = (at < 0 ? untilSignal(lines) : lines.slice(0, at + 1)).filter(
-    (line) => !trace.test(line) && !/[ID]/.test(levelOf(line) ?? ""),
-  );
-  // the path of Ceph's source would fill the screen, and a wrapped error of Go has its cause at the
-  // end
-  const short = (line: string) => line.replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
-  return told
-    .slice(-30)
-    .map((line) => line.replace(quietError, ""))
-    .map((line) =>
-      levelOf(line) === undefined
-        ? withoutSecrets(line.replace(/\/\S*\/(?=\w+\.(?:cc|h): )/, ""))
-        : short(shown(line)),
-    )
-    .join("\n");
+  const told = withoutTraces(lines).filter((line) => !/[ID]/.test(levelOf(line) ?? ""));
+  const last = told.slice(-30);
+  // a program that refuses a flag prints its whole usage after the error
+  const hasError = errorsIn(last).length > 0;
+  const earlier = hasError ? [] : errorsIn(told).slice(-1);
+  // a wrapped error of Go has its cause at the end
+  const short = (line: string) => shown(line).replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
+  const ending = last.map((line) => (levelOf(line) === undefined ? bare(line) : short(line)));
+  return [...earlier, ...ending].join("\n");
 }
 
 /**
@@ -128,15 +178,9 @@ export async function withLastWords(
       pod.status?.containerStatuses?.sort(
         (a, b) => Number(b.name.endsWith("plugin")) - Number(a.name.endsWith("plugin")),
       );
-      const { name, state, lastState } = failedIn(pod) ?? {};
-      // a crash of Ceph ends with some hundred lines about its threads and log levels
-      const lines = await tailOf(
-        look,
-        pod,
-        name,
-        400,
-        state?.terminated === undefined ? "previous" : "present",
-      );
+      const { name = "", state, lastState } = failedIn(pod) ?? {};
+      const run = state?.terminated === undefined ? "previous" : "present";
+      const lines = await tailOf(look, pod, name, linesOfRun, run);
       if (lines.length > 0)
         Object.assign(state?.terminated ?? lastState?.terminated ?? {}, {
           message: name === "provision" ? errorsOfPreparing(lines) : endOf(lines),
@@ -166,7 +210,7 @@ function failedIn({ status }: Pod) {
  * a long rollback. An empty disk has no label.
  */
 export function errorsOfPreparing(lines: readonly string[]): string {
-  const bare = lines
+  const output = lines
     .filter((line) => levelOf(line) !== "I" && !/read label|bdev.label|unparsable uuid/.test(line))
     .map((line) =>
       line
@@ -174,55 +218,10 @@ export function errorsOfPreparing(lines: readonly string[]): string {
         .replace(/^(exec: |cephosd: )?(\[.*?\]\[ceph_volume\S*\]\[\w+ *\] )?/, ""),
     );
   return (
-    tellingLines(bare.filter((line) => !trace.test(line)).join("\n"))
+    tellingLines(output.filter((line) => !trace.test(line)).join("\n"))
       .map(shown)
       .join("\n") || endOf(lines)
   );
-}
-
-/** The last line in the log of a Pod that still runs. */
-export async function lastLineOf(look: Look, pod: Stored<Pod>): Promise<string | undefined> {
-  const last = (await tailOf(look, pod, pod.spec?.containers[0]?.name, 5)).at(-1);
-  return last && shown(last);
-}
-
-/** The most telling recent error of a daemon that still runs; undefined if it has logged none. */
-export async function lastErrorOf(look: Look, pod: Stored<Pod>): Promise<string | undefined> {
-  const lines = await tailOf(look, pod, pod.spec?.containers[0]?.name, 200, "recent");
-  // its other lines would push the errors out
-  const errors = lines.flatMap((line) => tellingLines(endOf([line])));
-  const words = lastWords(errors.join("\n"));
-  return words && shorten(words);
-}
-
-/**
- * The state that a mon has last logged, such as `probing`, and the epoch of its monmap, or 0 if
- * that line lacks it.
- */
-export async function stateOfMon(
-  look: Look,
-  pod: Stored<Pod>,
-): Promise<{ state: string; epoch: number } | undefined> {
-  const log = (await tailOf(look, pod, pod.spec?.containers[0]?.name, 200, "recent")).join("\n");
-  const [, state, epoch = 0] =
-    [
-      ...log.matchAll(
-        / mon\.[\w-]+@-?\d+\((probing|synchronizing|electing|leader|peon)\)(?: e(\d+))?/g,
-      ),
-    ].at(-1) ?? [];
-  return state === undefined ? undefined : { state, epoch: Number(epoch) };
-}
-
-/** The recent errors in a log of a driver or its sidecars. */
-export async function errorsOfContainer(
-  look: Look,
-  pod: Stored<Pod>,
-  container: string,
-): Promise<string[]> {
-  const lines = await tailOf(look, pod, container, 500, "recent");
-  return lines
-    .filter((line) => /[EW]/.test(levelOf(line) ?? ""))
-    .map((line) => withoutSecrets(line.replace(goPrefix, "")));
 }
 
 /** How Rook says that it leaves a device out. */

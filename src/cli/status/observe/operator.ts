@@ -1,5 +1,7 @@
 // Which operator runs the cluster, and whether it works.
 
+import type { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { unlessKubeError } from "../../../api/if-installed.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
 import {
   type Seen as Diagnosed,
@@ -48,6 +50,16 @@ const leaseMs = 60_000;
 interface Seen {
   readonly operator: OperatorObjects | undefined;
   readonly now: number;
+}
+
+/**
+ * The namespace of the operator, for a cluster that has no mon whose label names it. Of several,
+ * the cluster's own comes first, and then the usual one.
+ */
+export async function findOperatorNamespace({ kube, namespace }: Look): Promise<string> {
+  const asking = kube.list(Deployment, { fields: { "metadata.name": operatorName } });
+  const found = ((await unlessKubeError(asking)) ?? []).map(({ metadata }) => metadata.namespace);
+  return [namespace, "rook-ceph"].find((each) => found.includes(each)) ?? found[0] ?? namespace;
 }
 
 /** Undefined if the user may not read the operator's Deployment. */
@@ -125,4 +137,15 @@ export function operatorState(
   return hangs
     ? down({ what: "does not renew its Lease", since: renewed, help })
     : { type: "running" };
+}
+
+/**
+ * When the health in the CephCluster's status was last known to be true. Undefined while Jackdaw's
+ * operator runs: it keeps checking, but writes the time only together with a change.
+ */
+export function lastCheckOf(
+  seen: Parameters<typeof operatorState>[0] & { readonly cluster: CephCluster | undefined },
+): string | undefined {
+  const isCurrent = operatorState(seen).type === "running" && !isRook(seen);
+  return isCurrent ? undefined : seen.cluster?.status?.ceph?.lastChecked;
 }

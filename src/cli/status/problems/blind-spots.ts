@@ -1,10 +1,15 @@
 // What keeps this command from seeing a cluster.
 
+import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { parseDuration } from "../../../api/shared/duration.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { timeOf } from "../../../daemons/pod/pods.ts";
 import { sayObjects } from "../../../text.ts";
+import { isRook, lastCheckOf, operatorLog } from "../observe/operator.ts";
 import type { Observed } from "../observe.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, patienceMs } from "../problem.ts";
 
+/** A namespace without a CephCluster. */
 export function clusterProblems({ cluster, clusters, namespace }: Observed): Problem[] {
   if (cluster !== undefined || clusters === undefined) return [];
   const others = [...new Set(clusters.map(({ metadata }) => metadata.namespace))]
@@ -60,6 +65,30 @@ export function gapProblems({ gaps, clusters }: Observed): Problem[] {
       effects: [...new Set(gaps.flatMap(({ unchecked }) => unchecked ?? []))]
         .sort()
         .map((what) => `Not checked: ${what}`),
+    },
+  ];
+}
+
+/** The command does not ask an external cluster, so all depends on the operator's last look. */
+export function oldHealthProblems(seen: Observed): Problem[] {
+  const { cluster, now } = seen;
+  const since = timeOf(lastCheckOf(seen));
+  if (cluster === undefined || !isExternal(cluster) || since === undefined) return [];
+  const { disabled, interval = "" } = cluster.spec.healthCheck?.daemonHealth?.status ?? {};
+  if (now - since < patienceMs + (parseDuration(interval) ?? 0)) return [];
+  return [
+    {
+      severity: isRook(seen) && !disabled ? "fault" : "warning",
+      code: "HealthOutdated",
+      summary: "The health of the external cluster is old, and nothing shows how it is now",
+      since,
+      help: [
+        advise("to see how it is now", command`ceph status`),
+        disabled
+          ? advise("switch healthCheck.daemonHealth.status of the CephCluster on")
+          : advise("see why the operator does not ask", operatorLog(seen)),
+      ],
+      follows: ["operator"],
     },
   ];
 }

@@ -68,7 +68,7 @@ test.each([
     "ceph osd df",
   ],
   ["active+undersized+degraded", undefined, "fault CopiesNotRestored", "ceph osd pool ls detail"],
-  ["active+clean+laggy", undefined, "progress PlacementGroupsLaggy", "ceph pg ls laggy"],
+  ["active+clean+laggy", undefined, "fault PlacementGroupsLaggy", "ceph pg ls laggy"],
 ])(
   "PGs that are %s while all OSDs are up, with the flag %s, are %s",
   async (state, key, problem, command) => {

@@ -53,7 +53,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
           severity !== "progress" || !faults.some(({ code }) => code === "degraded"),
       ),
       ...checkProblems(seen, around, stopped),
-      ...laggyProblems(status),
+      ...laggyProblems(status, around, seen.now),
       ...misplacedProblems(status, around, seen.now),
       ...unscaledProblems(around),
     ]);

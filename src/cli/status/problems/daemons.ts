@@ -5,7 +5,6 @@ import { compareCephVersions, parseCephVersion } from "../../../ceph/ceph-versio
 import type { DaemonType } from "../../../daemons/daemon-type.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
-import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { adviceOf, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
@@ -21,7 +20,7 @@ import {
   storeAnswerOf,
 } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
-import type { Deployment, Node, Stored } from "../../../kube/index.ts";
+import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
 import { recoveryWords } from "../../../reconcile/cluster/recovery.ts";
 import { shutdownWords } from "../../../reconcile/cluster/shutdown.ts";
 import { plural, sayAre } from "../../../text.ts";
@@ -42,6 +41,7 @@ export interface Away {
   readonly type: DaemonType;
   readonly deployment: Stored<Deployment>;
   readonly node: Stored<Node> | undefined;
+  readonly pod: Stored<Pod> | undefined;
   /** Undefined while it starts normally. */
   readonly trouble: Trouble | undefined;
   /** Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none. */
@@ -84,17 +84,14 @@ export function daemonsAway(seen: Observed): Away[] {
       ? named(seen.nodes, pod.spec.nodeName)
       : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const found = daemonTrouble(seen, deploymentName, type.fields);
-    const complaint = seen.complaints.find(
-      (each) => each.pod.metadata.uid === pod?.metadata.uid,
-    )?.words;
-    const trouble = found && withComplaint(exitWords[type.type]?.(found) ?? found, complaint);
+    const trouble = found && (exitWords[type.type]?.(found) ?? found);
     const hasStarted =
       pod?.status?.containerStatuses?.some(
         ({ state, restartCount }) => !state?.waiting || restartCount > 0,
       ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
-    return { name, type, deployment, node, trouble, since: pod && readySince(pod), needsCeph };
+    return { name, type, deployment, node, pod, trouble, since: pod && readySince(pod), needsCeph };
   };
   return daemonTypes.flatMap((type) =>
     labelled(seen.deployments, "app", type.app)
@@ -102,14 +99,6 @@ export function daemonsAway(seen: Observed): Away[] {
       .map((deployment) => away(type, deployment))
       .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
   );
-}
-
-/** A probe says only that a daemon does not serve. */
-function withComplaint(trouble: Trouble, words: string | undefined): Trouble {
-  if (words === undefined || trouble.exit !== undefined) return trouble;
-  const known = remedyFor(words);
-  const help = [...(known === undefined ? [] : [advise(known)]), ...adviceOf(trouble)];
-  return { ...trouble, detail: `${trouble.detail ?? ""}; its log has: ${words}`, help };
 }
 
 const isOnLostNode = ({ node }: Away) => node !== undefined && nodeTrouble(node) !== undefined;
@@ -225,7 +214,7 @@ function withNode(
   trouble: Trouble,
 ): Trouble {
   const hostname = boundTo(deployment);
-  if (trouble.what !== "cannot be scheduled" || hostname === undefined || nodes.length === 0)
+  if (trouble.code !== "unschedulable" || hostname === undefined || nodes.length === 0)
     return trouble;
   if (node !== undefined) {
     const text = `${hostname} is cordoned, as for a drain; when its maintenance is over`;
@@ -246,6 +235,10 @@ function withNode(
     ],
   };
 }
+
+const helpIfSpinning: Readonly<Advice> = advise(
+  "if the mon uses a whole CPU, set LimitNOFILE of the container runtime to 1048576",
+);
 
 /** The daemons that cannot run although their nodes do. */
 export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[] {
@@ -271,6 +264,7 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
           ...helpWithLeftover(seen, daemon.deployment),
           ...adviceOf(trouble),
           ...updateOf(seen, daemon),
+          ...(daemon.type.type === "mon" && trouble.code === "failsProbe" ? [helpIfSpinning] : []),
         ],
       },
     };
@@ -301,7 +295,12 @@ export function restartProblems(seen: Observed): Problem[] {
     };
     const times =
       container?.restartCount === 1 ? "once," : `${container?.restartCount} times, last`;
-    return { name: `Pod ${pod.metadata.name}`, trouble, last: `${times} at ${ended?.finishedAt}` };
+    return {
+      name: `Pod ${pod.metadata.name}`,
+      pod,
+      trouble,
+      last: `${times} at ${ended?.finishedAt}`,
+    };
   });
   return groupTroubles(troubled, (group) => ({
     severity: "warning",
@@ -418,6 +417,7 @@ export function outProblems(seen: Observed): Problem[] {
 export function operatorProblems(seen: Observed, state: OperatorState): Problem[] {
   if (state.type !== "down") return [];
   const deployment = seen.operator?.deployment;
+  const pod = seen.operator?.pods.find((each) => !isReady(each));
   // the recovery that it waits for may be in another namespace
   const helpToResume = [
     advise(
@@ -425,7 +425,7 @@ export function operatorProblems(seen: Observed, state: OperatorState): Problem[
       command`jackdaw recover`,
     ),
   ];
-  return groupTroubles([{ name: "The operator", trouble: state.trouble }], () => ({
+  return groupTroubles([{ name: "The operator", pod, trouble: state.trouble }], () => ({
     severity: "fault",
     code: "OperatorDown",
     ...(deployment !== undefined && isStoppedByCommand(deployment) && { help: helpToResume }),

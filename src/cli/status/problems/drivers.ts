@@ -8,7 +8,7 @@ import { hasEnded, isReady } from "../../../daemons/pod/pods.ts";
 import { explainHowToGetDriver } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
-import { topicOf } from "../applications/cause.ts";
+import { nodeNameOf, topicOf } from "../applications/cause.ts";
 import { pathOf } from "../applications/waits.ts";
 import { podsOf, type Role, workloadOf } from "../observe/csi.ts";
 import { ownFields } from "../observe/operator.ts";
@@ -17,6 +17,7 @@ import type { Problem } from "../problem.ts";
 import { type Topic, topicOfObject } from "../topics.ts";
 import { claimsOfDriver } from "./claims.ts";
 import { groupTroubles } from "./troubles.ts";
+import { lastingTrouble } from "./workloads.ts";
 
 /** CSI drivers that are missing, have no Pods, or have Pods that cannot run. */
 export function driverProblems(seen: Observed): Problem[] {
@@ -40,10 +41,12 @@ function troubleOf(seen: Observed, pod: Stored<Pod>) {
 /** Drivers that run go on without ceph-csi-operator, but learn of no new mon. */
 function csiOperatorProblems(seen: Observed): Problem[] {
   const pods = seen.csi.operatorPods.some(isReady) ? [] : seen.csi.operatorPods;
-  const troubled = pods.map((pod) => {
-    const trouble = troubleOf(seen, pod);
-    return { name: "ceph-csi-operator", pod, trouble };
-  });
+  const troubled = pods
+    .filter((pod) => lastingTrouble(seen, pod) !== undefined)
+    .map((pod) => {
+      const trouble = troubleOf(seen, pod);
+      return { name: "ceph-csi-operator", pod, trouble };
+    });
   return groupTroubles(troubled, (group, { pod }) => ({
     severity: "fault",
     code: "DriverDown",
@@ -119,7 +122,15 @@ function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
   // a second provisioner is only a standby, for which a single node has no room, and an evicted one
   // has a successor
   const needsEvery = role === "plugin" || !pods.some(isReady);
+  const isAwaited = (pod: Pod) =>
+    seen.applications.waits.some(
+      (wait) =>
+        wait.driver === driver &&
+        (role === "provisioner" || nodeNameOf(wait) === pod.spec?.nodeName),
+    );
   const troubled = pods
+    // a Pod gets the same time to recover as any other, unless an application waits for it
+    .filter((pod) => (needsEvery && isAwaited(pod)) || lastingTrouble(seen, pod) !== undefined)
     .filter(
       (pod) =>
         !isReady(pod) && (needsEvery || (pod.spec?.nodeName !== undefined && !hasEnded(pod))),
@@ -133,7 +144,7 @@ function podProblems(seen: Observed, driver: string, role: Role): Problem[] {
       return { name: `Pod ${pod.metadata.name}`, pod, trouble };
     });
   return groupTroubles(troubled, (group, { pod }) => ({
-    severity: "fault",
+    severity: needsEvery ? "fault" : "warning",
     code: "DriverDown",
     fallback: advise(
       "for details",

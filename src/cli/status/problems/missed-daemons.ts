@@ -5,8 +5,8 @@ import { type MdsMap, takingOver } from "../../../ceph/commands/fs.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { parseStamp } from "../../../ceph/stamp.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { labelled } from "../../../daemons/lookups.ts";
-import { timeOf } from "../../../daemons/pod/pods.ts";
+import { labelled, named as withName } from "../../../daemons/lookups.ts";
+import { boundTo, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
 import { apps, osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Deployment } from "../../../kube/index.ts";
 import { counted, sayAre, sayObjects } from "../../../text.ts";
@@ -15,7 +15,7 @@ import { type Mentioned, nameOf } from "../health-checks/mentions.ts";
 import { deploymentOf, formatPlaces, podOf, type Surroundings } from "../health-checks/places.ts";
 import { helpOf, namedBy } from "../health-checks/problems.ts";
 import { offer, unsetFlags } from "../health-checks/row.ts";
-import { isMissed } from "../observe/complaints.ts";
+import { isMissed } from "../observe/ask-ceph.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import { helpToWait, type Problem } from "../problem.ts";
 import { daemonTopic } from "../topics.ts";
@@ -27,6 +27,12 @@ import { claimsOfFilesystems } from "./claims.ts";
  * Kubernetes has yet to notice.
  */
 const lostMs = 300_000;
+/** Milliseconds within which a mon that has started joins the quorum. */
+const monStartMs = 120_000;
+/** Milliseconds within which Kubernetes notices a lost node; its default is 50 s. */
+const noticeMs = 90_000;
+/** Milliseconds within which the kubelet of a node that is alive renews its Lease. */
+const renewalMs = 15_000;
 /**
  * Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its
  * replay usually takes seconds.
@@ -121,6 +127,57 @@ function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Proble
   ];
 }
 
+const mayBeLost = "Kubernetes needs about a minute to notice a lost node";
+
+/** Whether clients wait in a way that takes half a minute to show. */
+function hasSlowRequests({ ceph }: Observed): boolean {
+  if (ceph.type !== "answered") return false;
+  const { health, pgmap } = ceph.health.status;
+  return (
+    Object.keys(health.checks).some((code) => /^(SLOW_OPS|OSD_SLOW_PING_TIME)/.test(code)) ||
+    pgmap.pgs_by_state.some(({ state_name }) => state_name.includes("laggy"))
+  );
+}
+
+/**
+ * Why it is worth waiting for a daemon that Ceph has missed at least `since` then, or else what
+ * cannot be the cause. In this order:
+ *
+ * 1. A daemon that has just started needs time to join.
+ * 2. A node that does not renew its Lease is probably lost, and Kubernetes will say so.
+ * 3. If its node is alive and requests hang, waiting does not help. A broken network keeps changing
+ *    the quorum and the OSD map, so their age says nothing then.
+ * 4. Otherwise it is a fault once Kubernetes would have noticed a lost node.
+ */
+function judgeAbsence(
+  seen: Observed,
+  around: Surroundings,
+  daemon: Mentioned,
+  since: number,
+): { readonly reasonToWait: string } | { readonly ruledOut: string } {
+  const { now, network } = seen;
+  const pod = podOf(around, daemon);
+  const started = Math.max(
+    availableSince(deploymentOf(around, daemon)) ?? 0,
+    (pod && runningSince(pod)) ?? 0,
+  );
+  if (now - started < (daemon.type === "mon" ? monStartMs : lostMs))
+    return { reasonToWait: `${nameOf(daemon)} has just started, and needs time to join` };
+  const node = pod?.spec?.nodeName ?? boundTo(deploymentOf(around, daemon));
+  const renewed = timeOf(withName(network.leases, node)[0]?.spec?.renewTime);
+  const isAlive = renewed !== undefined && now - renewed <= renewalMs;
+  const isSilent = renewed !== undefined && !isAlive;
+  const isOverdue = now - since >= (isSilent ? lostMs : noticeMs);
+  if (!isOverdue && !(isAlive && hasSlowRequests(seen)))
+    return {
+      reasonToWait: isAlive ? "Ceph has only just lost it, and it may join again" : mayBeLost,
+    };
+  const ofNode = `${node ?? "its node"} is ready${isAlive ? " and renews its Lease" : ""}`;
+  return {
+    ruledOut: `the cause is neither a lost node nor a restart: ${ofNode}, and ${nameOf(daemon)} has run for minutes`,
+  };
+}
+
 /**
  * Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach
  * the others.
@@ -157,26 +214,25 @@ export function lostInCeph(
     ...mons.filter(({ id }) => !quorum_names.includes(id)),
     ...downButRunning(around),
   ];
-  const times = [
-    ...lost.map(({ since }) => since),
-    ...daemons.map((daemon) => availableSince(deploymentOf(around, daemon)) ?? 0),
-  ];
-  const lasts = seen.now - Math.max(...times) >= lostMs;
+  const since = Math.max(...lost.map((each) => each.since));
+  const verdicts = daemons.map((daemon) => judgeAbsence(seen, around, daemon, since));
+  const ruledOut = verdicts.find((each) => "ruledOut" in each)?.ruledOut;
+  // without the maps, only the counts show that a daemon is missing
+  const lasts = daemons.length === 0 ? seen.now - since >= lostMs : ruledOut !== undefined;
+  const reason = verdicts.find((each) => "reasonToWait" in each)?.reasonToWait ?? mayBeLost;
   const pod = daemons.flatMap((daemon) => podOf(around, daemon)?.metadata.name ?? [])[0];
   const help = lasts
     ? advise(
-        "check the network, firewalls and clocks between their nodes and the others, and read a log",
+        "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost. Then read a log",
         command`kubectl logs ${pod}`,
       )
-    : advise(
-        "Kubernetes needs about a minute to notice a lost node; to follow it",
-        command`jackdaw status --watch`,
-      );
+    : advise(`${reason}; to follow it`, command`jackdaw status --watch`);
   return [
     {
       severity: lasts ? "fault" : "progress",
       code: "DaemonNotInCeph",
       summary: `Ceph misses ${which} that Kubernetes reports as ready`,
+      detail: ruledOut,
       evidence: formatPlaces(around, daemons),
       help: [help],
       explains: types,

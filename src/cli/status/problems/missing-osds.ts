@@ -10,6 +10,7 @@ import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { apps, osdOfDeployment, prepareFields } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
 import { counted, sayObjects } from "../../../text.ts";
+import { mainContainerOf } from "../involved.ts";
 import type { Around, MissingOsds } from "../observe/missing-osds.ts";
 import type { Problem } from "../problem.ts";
 
@@ -78,8 +79,6 @@ export function missingOsdProblems({
       ? "no OSD"
       : `only ${counted(count, "OSD")}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
   const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
-  const ofUnborn =
-    "mend what has stopped the prepare Pod, and restart the operator. Purge such an OSD only if its disk is gone or wiped";
   const wipe = haveOsds
     ? "the logs also list the disks of working OSDs as skipped, so leave those alone"
     : "wipe one only if nobody needs its data";
@@ -90,6 +89,13 @@ export function missingOsdProblems({
   );
   const unknownNodes = sayUnknownNodes(cluster, nodes);
   const failures = pods.flatMap((pod) => failureOf(pod, now));
+  const haveCompleted =
+    pods.length > 0 && pods.every(({ status }) => status?.phase === "Succeeded");
+  const first =
+    haveCompleted && failures.length === 0
+      ? "the prepare Pods have completed without reporting it: see in their logs what ceph-volume has listed"
+      : "mend what has stopped the prepare Pod";
+  const ofUnborn = `${first}, and restart the operator. Purge such an OSD only if its disk is gone or wiped`;
   const told =
     unborn.length > 0 || unknownNodes !== undefined || failures.length > 0
       ? []
@@ -119,6 +125,8 @@ export function missingOsdProblems({
   const fewerCopies = advise(
     "for a test on so few OSDs, lower replicated.size of each pool instead; one copy is lost with its disk",
   );
+  const isUnexplained =
+    failures.length === 0 && (unborn.length > 0 || (!why && skipped.length + counts.length === 0));
   const lack = isLacking ? `Ceph has ${has}` : "Rook has left out a disk of another Ceph cluster";
   return [
     {
@@ -130,6 +138,7 @@ export function missingOsdProblems({
           : `Ceph has ${sayObjects(unborn.map((id) => `osd.${id}`))}, whose preparation has not led to a Deployment`,
       detail: [why, misfit].filter((part) => part !== undefined).join(". "),
       evidence: [...failures, ...skipped, ...counts].slice(0, mostShown),
+      involves: { containers: isUnexplained ? pods.flatMap(mainContainerOf) : [] },
       help:
         unborn.length > 0
           ? [advise(ofUnborn, logs)]

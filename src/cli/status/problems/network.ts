@@ -4,8 +4,6 @@
 import { isIP } from "node:net";
 import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
-import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { addressArgument, clusterIpOf, isMonDeployment } from "../../../daemons/known-mons.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { apps } from "../../../kinds/ceph-cluster/for-commands.ts";
@@ -168,7 +166,7 @@ function ofStates(seen: Observed): Verdict | undefined {
 function ofOperator(seen: Observed): Verdict | undefined {
   const { ceph, cluster, deployments, operator } = seen;
   if (cluster === undefined) return undefined;
-  const detail = shorten(withoutSecrets(errorOf(cluster) ?? ""));
+  const detail = shorten(errorOf(cluster) ?? "");
   const common = {
     code: "OperatorCutOff",
     detail,
@@ -206,8 +204,7 @@ function ofOperator(seen: Observed): Verdict | undefined {
  */
 export function networkProblems(seen: Observed, isOperatorDown: boolean): Problem[] {
   const isExplained =
-    labelled(seen.deployments, "app", apps.mon).some(isUnready) ||
-    seen.complaints.some(({ type, words }) => type === "mon" && remedyFor(words) !== undefined);
+    labelled(seen.deployments, "app", apps.mon).some(isUnready) || seen.network.hasKnownError;
   const found =
     (isExplained ? undefined : (ofServices(seen) ?? ofClocks(seen) ?? ofStates(seen))) ??
     (isOperatorDown ? undefined : ofOperator(seen));

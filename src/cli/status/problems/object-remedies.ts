@@ -18,58 +18,20 @@ import {
 import { healthReasons } from "../../../reconcile/health/reasons.ts";
 import { rightsCommand } from "../../../reconcile/pass/without-right.ts";
 import { commonReasons } from "../../../reconcile/status/common-reasons.ts";
-import type { Meanings } from "../../../reconcile/status/meanings.ts";
+import type { Meaning, Meanings } from "../../../reconcile/status/meanings.ts";
+import { failingContainersOf } from "../involved.ts";
 import { isRook, operatorLog } from "../observe/operator.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
+import { isWellUnderRook } from "../rook/status.ts";
 import { adviseEdit } from "../source.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
+import { countPgs } from "./placement-groups.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
-type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail">;
-
-const outages: readonly string[] = [
-  ...Object.keys(healthReasons),
-  "CertificateExpired",
-  "FilesystemDamaged",
-  "FilesystemFailed",
-];
-
-/** Reasons that need a user although the operator goes on with other steps, or tries again. */
-const needUser: readonly string[] = [
-  "MonFailoverBlocked",
-  "NodeDrained",
-  "IdentityMissing",
-  "MissingRights",
-  "DevicesRefused",
-  "NoUsableDevices",
-  "ClusterMissing",
-];
-
-/** Reasons that a change of the object's spec ends. */
-const inSpec: readonly string[] = [
-  "InvalidSpec",
-  "SpecNotSupported",
-  "UnsupportedVersion",
-  "DowngradeRefused",
-  "ConfiguringCeph",
-  "OptionRefused",
-  "KeyTypeRefused",
-  "NotEnoughNodes",
-  "NetworkChangeBlocked",
-  "StorageNotSupported",
-  "SecretTaken",
-  "ZoneHasBuckets",
-  "ParametersRefused",
-  "NotEnoughDomains",
-  "DeviceClassMissing",
-  "CrushRootMissing",
-  "CrushFailureDomainMissing",
-  "PoolSizeUnsafe",
-  "PoolTaken",
-];
+type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail" | "involves">;
 
 /** The kinds whose deletion destroys data. */
 const withData =
@@ -94,14 +56,26 @@ const hangs: readonly (readonly [command: RegExp, help: string])[] = [
   ],
 ];
 
+/** Undefined for a reason of Rook, or of a later release. */
+function meaningOf({ definition, reason }: ObjectState): Meaning | undefined {
+  const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
+  return meanings[reason];
+}
+
 /** The severity and the remedy of an object that is not Ready. */
 export function remedyOf(seen: Observed, state: ObjectState): Remedy {
-  const { object, reason } = state;
+  const { object } = state;
   const describe = command`kubectl -n ${object.metadata.namespace} describe ${object.kind.toLowerCase()} ${object.metadata.name}`;
   const details = advise("for details", describe);
   const ofJob = object === seen.cluster ? jobRemedy(seen, state) : undefined;
   if (ofJob !== undefined) return ofJob;
-  if (state.isProgressing && ![...needUser, ...inSpec, ...outages].includes(reason)) {
+  const meaning = meaningOf(state);
+  // a pool may wait for OSDs that its spec needs, but only while the cluster is at work
+  const isClusterDone = seen.cluster !== undefined && isWellUnderRook(seen.cluster);
+  const needsUser = meaning?.severity !== undefined || (meaning?.isInSpec && isClusterDone);
+  if (state.isProgressing && !needsUser) {
+    const cutOff = cutOffRemedy(seen, state);
+    if (cutOff !== undefined) return cutOff;
     const stall = stallOf(seen, state);
     if (stall === undefined) return { severity: "progress", help: [helpToWait] };
     const ofMons =
@@ -118,14 +92,46 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
       help: [...hints, details, advise("the operator's log may say more", operatorLog(seen))],
     };
   }
-  const severity = outages.includes(reason)
-    ? "outage"
-    : reason === "NotReconciled"
-      ? "warning"
-      : "fault";
   const help = ownRemedy(seen, state) ?? referenceRemedy(state);
-  return { severity, help, fallback: inSpec.includes(reason) ? adviseEdit(object) : details };
+  const fallback = meaning?.isInSpec ? adviseEdit(object) : details;
+  return { severity: meaning?.severity ?? "fault", help, fallback };
 }
+
+/**
+ * The operator gets no answer for an object, although all of Ceph has been well for minutes. This
+ * command asks from a mon's Pod, so only the operator's Pod lacks the way.
+ */
+function cutOffRemedy(seen: Observed, { object, reason, since }: ObjectState): Remedy | undefined {
+  const { ceph, cluster, deployments, now } = seen;
+  const waitsForAnswer = reason === "CephUnreachable" && object !== cluster;
+  if (!waitsForAnswer || ceph.type !== "answered" || cluster === undefined) return undefined;
+  const { status } = ceph.health;
+  const isWell =
+    isWellUnderRook(cluster) &&
+    !deployments.some(isUnready) &&
+    status.osdmap.num_up_osds === status.osdmap.num_osds &&
+    countPgs(status)?.inactive === 0;
+  const changes = deployments
+    .flatMap((each) => each.status?.conditions ?? [])
+    .flatMap(({ lastUpdateTime }) => timeOf(lastUpdateTime) ?? []);
+  const changed = Math.max(since ?? now, now - status.quorum_age * 1000, ...changes);
+  if (!isWell || now - changed < idleMs) return undefined;
+  const lacksNetwork =
+    cluster.spec.network?.provider === "multus" &&
+    seen.operator?.pods.some(({ metadata }) => !metadata.annotations?.[networksAnnotation]) ===
+      true;
+  const words = lacksNetwork
+    ? `Ceph uses Multus, but the operator's Pod is only in the Pod network: give it the annotation ${networksAnnotation} with the public network, as docs/networks.md#multus describes`
+    : "check that the operator's Pod reaches the OSDs on ports 6800 to 7568, and the gateways: routes, firewalls, NetworkPolicies and the MTU";
+  return {
+    severity: "fault",
+    detail:
+      "Ceph itself is not the cause: it answers this command, its daemons are ready, and its placement groups are active",
+    help: [advise(words), advise("the operator's log may say more", operatorLog(seen))],
+  };
+}
+
+const networksAnnotation = "k8s.v1.cni.cncf.io/networks";
 
 /** The operator waits for a Job also if only a user can make it run. */
 function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | undefined {
@@ -143,7 +149,9 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
     const fallback = belongingTo(pods, job).some(lacksImage) ? adviseEdit(object) : describe;
     // Jackdaw's message has the same words
     const detail = isOfRook ? `Job ${job.metadata.name} ${sayShortly(trouble)}` : undefined;
-    return { severity: "fault", detail, help: adviceOf(trouble), fallback };
+    const failed = trouble.isAnswer ? [] : belongingTo(pods, job).slice(-1);
+    const involves = { containers: failed.flatMap(failingContainersOf) };
+    return { severity: "fault", detail, help: adviceOf(trouble), fallback, involves };
   }
   if (hung === undefined || !isOfRook) return undefined;
   const words = `${hangs.find(([last]) => last.test(hung.lastLine ?? ""))?.[1] ?? "a disk, LVM or udev may hang on its node, or the node may not reach the mons"}; see`;
@@ -296,9 +304,8 @@ function devicesRemedy({ causes, deployments }: Observed): Advice[] {
 }
 
 /** The remedy in the reference of reasons, without its Markdown. */
-function referenceRemedy({ definition, reason }: ObjectState): Advice[] {
-  const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
-  const helps = meanings[reason]?.helps ?? "–";
+function referenceRemedy(state: ObjectState): Advice[] {
+  const helps = meaningOf(state)?.helps ?? "–";
   if (helps === "–") return [];
   const plain = helps
     .replaceAll(/ \(\[[^\]]*\]\([^)]*\)\)/g, "")

@@ -14,7 +14,7 @@ import { pathOf } from "../applications/waits.ts";
 import { quoteCode } from "../catalog.ts";
 import { isRook } from "../observe/operator.ts";
 import type { Observed } from "../observe.ts";
-import { helpToWait, type Problem } from "../problem.ts";
+import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { quotedCauses } from "../rook/errors.ts";
 import { mirroringProblems } from "../rook/mirroring.ts";
 import { unseen } from "../rook/status.ts";
@@ -147,6 +147,7 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
   // in a larger cluster, a device that is not used takes nothing away
   const hasFewOsds = seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
   const lacksOsds = hasFewOsds && remedy.severity === "fault" && aboutDevices.includes(reason);
+  const isBringUp = remedy.severity === "progress" && createsFirstOsds(seen, first);
   const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   const evidence = quotedCauses(message);
   const known = new Set(evidence.flatMap((cause) => remedyFor(cause) ?? []));
@@ -170,11 +171,12 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       objects,
       isOfTenant:
         isOfTenant(seen, first) && !(reason === unseen.reason && remedy.severity === "progress"),
-      explains: lacksOsds
-        ? ["placement", "devices"]
-        : isZone(first)
-          ? group.map((each): Topic => `zone ${each.object.metadata.name}`)
-          : (ofCause[reason] ?? own),
+      expectsEffects: isBringUp,
+      explains: [
+        ...(lacksOsds ? (["placement", "devices"] as const) : (ofCause[reason] ?? own)),
+        ...(isBringUp ? (["placement", "devices", "osd", "inactive", "mds"] as const) : []),
+        ...(isZone(first) ? group.map((each): Topic => `zone ${each.object.metadata.name}`) : []),
+      ],
       follows: [
         "recovery",
         ...(ofEffect[reason] ?? []),
@@ -187,6 +189,21 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       ],
     },
   ];
+}
+
+/**
+ * Whether a new cluster is on its way to its first OSDs. Until then, its pools lack OSDs and its
+ * file systems do not serve.
+ */
+function createsFirstOsds(
+  { ceph, cluster, now }: Observed,
+  { object, reason }: ObjectState,
+): boolean {
+  if (object !== cluster || ceph.type !== "answered") return false;
+  const isNew = now - Date.parse(cluster.metadata.creationTimestamp) < patienceMs;
+  const hasLostOsd = ceph.checks.osdMap?.osds.some(({ up, up_from }) => up === 0 && up_from > 0);
+  const hasFew = ceph.health.status.osdmap.num_up_osds < 3;
+  return isNew && hasFew && !hasLostOsd && /^(Starting|Preparing|Progressing)/.test(reason);
 }
 
 function affectedBy(seen: Observed, { object }: ObjectState, affectsData: boolean): string[] {

@@ -179,20 +179,22 @@ export function peeringProblems(status: CephStatus, around: Surroundings): Probl
  * Ceph has no check for PGs that hold back reads because their OSDs do not confirm each other in
  * time.
  */
-export function laggyProblems(status: CephStatus): Problem[] {
+export function laggyProblems(status: CephStatus, around: Surroundings, now: number): Problem[] {
   const laggy = count(status, (states) => serves(states) && states.includes("laggy"));
   if (laggy === 0) return [];
+  const isSettling = now - (around.osdsChangedAt ?? 0) < settlingMs;
   const summary = `${formatPgs(laggy, status)} are laggy: their OSDs answer each other late, so their clients wait`;
   const help = [
     advise(
-      "if it lasts, check the network, load and clocks of these OSDs' nodes",
+      "check the network with its MTU, and the load and clocks of these OSDs' nodes",
       command`ceph pg ls laggy`,
     ),
   ];
   return [
     {
-      severity: "progress",
+      severity: isSettling ? "progress" : "fault",
       code: "PlacementGroupsLaggy",
+      detail: isSettling ? undefined : "no OSD has come or gone in the last minute",
       summary,
       help,
       follows: ["osd", "slow", "network"],

@@ -1,18 +1,20 @@
 // From the troubles that the operator's diagnosis finds to problems.
 
 import { type Advice, advise } from "../../../daemons/diagnosis/advice.ts";
-import { lastWords, remedyFor, tellingLines } from "../../../daemons/diagnosis/last-words.ts";
+import { lastWords, remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { adviceOf, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
-import type { Node, Stored } from "../../../kube/index.ts";
+import type { Node, Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
+import { failingContainersOf } from "../involved.ts";
 import type { Problem } from "../problem.ts";
-import { shorten } from "../shorten.ts";
 
 /** A daemon, a Pod or another object, with what keeps it from running. */
 interface Troubled {
   readonly name: string;
   readonly trouble: Trouble | undefined;
   readonly node?: Stored<Node> | undefined;
+  /** The Pod whose containers have the trouble. */
+  readonly pod?: Stored<Pod> | undefined;
 }
 
 /** One problem for each group of troubles that differ only in names and numbers. */
@@ -37,14 +39,13 @@ export function groupTroubles<T extends Troubled>(
     const help = (isMany ? [first] : group).flatMap(({ trouble }) =>
       trouble === undefined ? [] : adviceOf(trouble),
     );
-    const { evidence, hints } = readExit(first.trouble);
     return [
       {
         summary: `${first.name}${also} ${what}`,
         detail,
         since,
-        evidence,
-        help: [...hints, ...help],
+        involves: { containers: first.trouble.isAnswer ? [] : failingContainersOf(first.pod) },
+        help: [...hintsForExit(first.trouble), ...help],
         ...rest(group, first),
       },
     ];
@@ -67,23 +68,14 @@ const ofExits: readonly (readonly [end: RegExp, help: string])[] = [
  * Whether a container has ended with an error that has no remedy. The answer of one of the
  * operator's scripts has its own words.
  */
-export function isUnknownExit({ exit, detail = "" }: Trouble): boolean {
-  const last = lastWords(exit?.message);
-  return exit !== undefined && detail.endsWith(last ?? exit.how) && remedyFor(last) === undefined;
+export function isUnknownExit({ exit, isAnswer = false }: Trouble): boolean {
+  return exit !== undefined && !isAnswer && remedyFor(lastWords(exit.message)) === undefined;
 }
 
-/**
- * The errors that have led to a container's last one, which is often only their effect, and what
- * its end suggests.
- */
-function readExit(trouble: Trouble): { evidence: string[]; hints: Advice[] } {
+/** What the way in which a container has ended suggests. */
+function hintsForExit(trouble: Trouble): Advice[] {
   const { exit, detail = "" } = trouble;
-  if (exit === undefined || !isUnknownExit(trouble)) return { evidence: [], hints: [] };
-  const last = lastWords(exit.message);
-  const others = [...new Set(tellingLines(exit.message))].filter((line) => line !== last);
+  if (exit === undefined || !isUnknownExit(trouble)) return [];
   const hint = remedyFor(exit.how) ?? ofExits.find(([end]) => end.test(detail))?.[1];
-  return {
-    evidence: others.slice(-2).map((line) => `its log also has: ${shorten(line, 240)}`),
-    hints: hint === undefined ? [] : [advise(hint)],
-  };
+  return hint === undefined ? [] : [advise(hint)];
 }

@@ -7,10 +7,9 @@ import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { labelled, named } from "../../../daemons/lookups.ts";
+import { belongingTo, labelled, named } from "../../../daemons/lookups.ts";
 import { hasEnded, isReady, readySince, timeOf } from "../../../daemons/pod/pods.ts";
 import { apps, prepareFields } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
@@ -136,7 +135,7 @@ export function workloadProblems(seen: Observed, earlier: readonly Problem[]): P
     ),
     ...pods
       .filter((pod) => !isOfJob(pod))
-      .map((object) => ({ object, trouble: lastingTrouble(seen, object) })),
+      .map((object) => ({ object, pod: object, trouble: lastingTrouble(seen, object) })),
   ].map((each) => ({ ...each, name: `${each.object.kind} ${each.object.metadata.name}` }));
   const standbys = new Set<KubeObject>(pods.filter((pod) => isSpareStandby(seen, pod)));
   const { spare = [], needed = [] } = Object.groupBy(troubled, ({ object }) =>
@@ -204,12 +203,16 @@ function jobTroubles(seen: Observed, pods: readonly Stored<Pod>[]) {
       now - (timeOf(jobEnd(object, "Failed")?.lastTransitionTime) ?? now) > rememberedMs;
     return hasFailedLongAgo
       ? []
-      : { object, trouble: jobTrouble({ ...seen, pods: newestFirst }, object, fieldsOf(object)) };
+      : {
+          object,
+          pod: belongingTo(newestFirst, object)[0],
+          trouble: jobTrouble({ ...seen, pods: newestFirst }, object, fieldsOf(object)),
+        };
   });
 }
 
 /** Undefined for a Pod that is well, or on its way in or out. */
-function lastingTrouble(seen: Observed, pod: Stored<Pod>): Trouble | undefined {
+export function lastingTrouble(seen: Observed, pod: Stored<Pod>): Trouble | undefined {
   const { now, warnings } = seen;
   const { metadata, status } = pod;
   const since = readySince(pod);
@@ -296,7 +299,7 @@ function eventProblems(
     all
       .slice(0, 1)
       .map(({ involvedObject: { kind = "", namespace, name }, reason, message = "" }) => {
-        const detail = shorten(withoutSecrets(message));
+        const detail = shorten(message);
         const help = kind.startsWith("Ceph")
           ? helpWithRooksError(message)
           : (remedyFor(detail) ?? []);

@@ -9,7 +9,8 @@ import type { Observed } from "../observe.ts";
 import type { Problem } from "../problem.ts";
 import { helpFirstMons } from "../problems/mons.ts";
 
-const rows: readonly (readonly [error: RegExp, help: string])[] = [
+/** Errors of Rook's operator with a known remedy. The first row that matches wins. */
+export const rooksErrors: readonly (readonly [error: RegExp, help: string])[] = [
   [/waiting for monitors to reach quorum/, helpFirstMons.text],
   [
     /cannot start \d+ mons on \d+ node|failed to schedule canary/,
@@ -131,7 +132,8 @@ export function helpWithRooksError(text: string): Advice[] {
   // most errors of daemons mean something else in the operator
   const isOfAnyProgram = /dial tcp|executable file not found/.test(text);
   const help =
-    rows.find(([error]) => error.test(text))?.[1] ?? (isOfAnyProgram ? remedyFor(text) : undefined);
+    rooksErrors.find(([error]) => error.test(text))?.[1] ??
+    (isOfAnyProgram ? remedyFor(text) : undefined);
   return help === undefined ? [] : [advise(help)];
 }
 

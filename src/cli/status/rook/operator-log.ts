@@ -3,7 +3,8 @@
 import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { KubeObject, Pod, Stored } from "../../../kube/index.ts";
 import type { Look } from "../look.ts";
-import { goPrefix, levelOf, longestRead, shown, tailOf } from "../observe/logs.ts";
+import { goPrefix, levelOf, shown, tailOf } from "../observe/logs.ts";
+import { readPart } from "../shorten.ts";
 
 /** The loggers with which Rook works on a CephCluster. Their entries seldom have its name. */
 const ofCluster = /^(ceph-cluster-controller|op-(mon|mgr|osd)|util)$/;
@@ -31,7 +32,7 @@ export async function rooksEntries(
     .map((line) => (goPrefix.test(line) ? `\n${line}` : ` ${line}`))
     .join("")
     .split("\n")
-    .map((entry) => entry.slice(0, longestRead))
+    .map(readPart)
     .filter((entry) => !entry.includes("the object has been modified"));
 }
 

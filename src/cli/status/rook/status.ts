@@ -1,7 +1,6 @@
 // How Rook reports. Most of its kinds have only a phase, and its errors are in events. A
 // CephCluster keeps the condition Ready for ever.
 
-import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { timeOf } from "../../../daemons/pod/pods.ts";
 import type { ManagedObject } from "../../../reconcile/kind-definition.ts";
 
@@ -48,12 +47,12 @@ export function readRookStatus({ kind, metadata, status }: ManagedObject, error?
     return {
       ...stopped,
       reason: block.reason ?? "",
-      message: withoutSecrets(block.message ?? ""),
+      message: block.message ?? "",
       since: timeOf(block.lastTransitionTime),
     };
   const pass = conditions.find(({ reason = "" }) => passReasons.includes(reason));
   const since = timeOf(pass?.lastTransitionTime);
-  const message = withoutSecrets(pass?.message ?? "");
+  const message = pass?.message ?? "";
   // Rook writes no status into a CephCOSIDriver, and notes the generation only after a pass that
   // has succeeded
   const hasSucceeded =

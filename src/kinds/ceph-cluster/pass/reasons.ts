@@ -21,6 +21,8 @@ export const clusterReasons = {
   InvalidSpec: commonReasons.InvalidSpec,
   MissingRights: commonReasons.MissingRights,
   SpecNotSupported: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
     helps: "restore `mon.stretchCluster`, or [leave stretch mode](../stretch-clusters.md#limits)",
@@ -31,6 +33,7 @@ export const clusterReasons = {
     helps: "follow the message ([stretch clusters](../stretch-clusters.md))",
   },
   IdentityMissing: {
+    severity: "fault",
     meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",
     helps:
       "restore the Secret from a backup, or run [`jackdaw recover`](../disasters.md#recover-a-cluster): the operator cannot re-create fsid and keys",
@@ -41,11 +44,15 @@ export const clusterReasons = {
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2, known to damage data, or from 18.2.0 to 18.2.3, whose official images lack Python 3.9",
     helps: "choose another image",
   },
   DowngradeRefused: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "the image contains an older Ceph version than the daemons run; the operator changes nothing, and the cluster stays at its version",
     helps: "revert the image; within one release, `allowUnsupported` tries the downgrade anyway",
@@ -56,12 +63,15 @@ export const clusterReasons = {
     helps: "fix what the message names, or update in two steps",
   },
   NotEnoughNodes: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node; the message names the reason for each other node",
     helps:
       "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
+    severity: "fault",
     meaning:
       "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
     helps:
@@ -87,11 +97,14 @@ export const clusterReasons = {
       "nothing; if the removal waits, the message names the mon that has to join the quorum first",
   },
   MonFailoverBlocked: {
+    severity: "fault",
     meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
     helps:
       "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshooting.md#mons))",
   },
   NetworkChangeBlocked: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "`spec.network` was changed, but the operator cannot replace the mons because no node can take a new one; the mons and the cluster keep running",
     helps: "follow the message, which names the reason for each node; or revert `spec.network`",
@@ -102,6 +115,8 @@ export const clusterReasons = {
     helps: "bring the mons back",
   },
   ConfiguringCeph: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing; if the option is in section `global` or `osd`, the operator creates no OSD meanwhile. Or the mons do not yet create keys for the CSI drivers",
     helps:
@@ -125,17 +140,21 @@ export const clusterReasons = {
     helps: "if it failed, the message says why; the operator retries after 30 s",
   },
   StorageNotSupported: {
+    severity: "fault",
+    isInSpec: true,
     meaning:
       "an encrypted device set needs `security.kms`, which is invalid or names a provider other than Vault; the operator creates no OSD there and keeps existing ones",
     helps: "correct the field that the message names",
   },
   DaemonsNotSupported: commonReasons.DaemonsNotSupported,
   DevicesRefused: {
+    severity: "fault",
     meaning: "a device or node that the spec names cannot be used",
     helps:
       "the message names the reason for each; the operator inspects a device again after 10 minutes, or at once if you delete its Job `rook-ceph-osd-prepare-<node>`",
   },
   NoUsableDevices: {
+    severity: "fault",
     meaning: "the spec selects devices, but no node, or no empty device",
     helps: "the message names the reason for each node or device, or the missing field",
   },

@@ -423,7 +423,8 @@ export const commands = {
       "one-rank": {
         value: "FS",
         repeats: true,
-        about: "this file system had only one rank in the end, although a backup shows more",
+        about:
+          "this file system had only one rank in the end, although a backup or its status shows more",
       },
       from: {
         value: "FILE",

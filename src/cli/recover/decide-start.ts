@@ -37,7 +37,7 @@ export interface Restored extends FormerCluster {
 export type Lack =
   | { readonly type: "quorum" | "mgr" }
   | { readonly type: "osd"; readonly id: number }
-  | { readonly type: "filesystem"; readonly name: string };
+  | { readonly type: "filesystem"; readonly name: string; readonly hasObject: boolean };
 
 /** How far a start has come. */
 export interface Progress {
@@ -55,8 +55,8 @@ export interface Progress {
  * 1. The mons and a mgr answer.
  * 2. Each OSD that is in, or whose disk was found, is up, has a ready Pod, and has reported to the
  *    mgr. Those that `--without` names, also by their node or claim, do not count.
- * 3. Each CephFilesystem that `--without` does not name has an active MDS with a ready Pod for each
- *    of its ranks.
+ * 3. Each file system, in Ceph or as a CephFilesystem, has an active MDS with a ready Pod for each
+ *    of its ranks. Those that `--without` names do not count.
  */
 export function judgeStart(start: Start, restored: Restored): Progress {
   const lacks = lacksOf(start, restored);
@@ -77,9 +77,12 @@ function lacksOf(start: Start, restored: Restored): Lack[] {
   const osds = ceph.osdMap.osds
     .filter((osd) => isExpected(osd, start, restored) && !isUp(osd, start, ceph))
     .map(({ osd: id }): Lack => ({ type: "osd", id }));
-  const filesystems = start.filesystems
+  const inCeph = ceph.fsMap.filesystems.map(({ mdsmap }) => mdsmap.fs_name);
+  const filesystems = [...new Set([...start.filesystems, ...inCeph])]
     .filter((name) => !restored.without.includes(`fs.${name}`) && !serves(name, start, ceph))
-    .map((name): Lack => ({ type: "filesystem", name }));
+    .map(
+      (name): Lack => ({ type: "filesystem", name, hasObject: start.filesystems.includes(name) }),
+    );
   const mgr: Lack[] = ceph.reported === undefined ? [{ type: "mgr" }] : [];
   return [...mgr, ...osds, ...filesystems];
 }
@@ -142,6 +145,7 @@ function troublesOf(lack: Lack, start: Start, restored: Restored): Troubled[] {
       return troublesOfOsd(lack.id, start, restored);
     case "filesystem":
       return [
+        ...(lack.hasObject ? [] : [missingObject(lack.name)]),
         ...damageOf(lack.name, start),
         ...ofDaemons(
           mdsType.fields,
@@ -175,6 +179,12 @@ function troublesOfOsd(id: number, start: Start, { isUnderRook }: Restored): Tro
 function hasOperatorFinished({ cluster }: Start): boolean {
   const progressing = cluster.status?.conditions?.find(({ type }) => type === "Progressing");
   return progressing?.status === "False" && progressing.reason !== "NotReconciled";
+}
+
+function missingObject(name: string): Troubled {
+  const help = `create CephFilesystem ${name} as it was, unless you no longer use that file system`;
+  const trouble = { what: "has no CephFilesystem, and so gets no MDS", since: undefined, help };
+  return { object: `file system ${name}`, trouble };
 }
 
 function damageOf(name: string, { ceph }: Start): Troubled[] {

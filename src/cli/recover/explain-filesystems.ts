@@ -4,11 +4,11 @@ import type { FilesystemRefusal, PlannedFilesystem } from "./filesystems.ts";
 /** The lines of a plan about the file systems that a rebuild creates. */
 export function explainFilesystems(filesystems: readonly PlannedFilesystem[]): string[] {
   return filesystems.flatMap((filesystem) => {
-    const { name, isUnconfirmed, otherIds } = filesystem;
+    const { name, dataPools, isUnconfirmed, otherIds } = filesystem;
     return [
       explainPools(filesystem),
       isUnconfirmed &&
-        `Only the spec names the first data pool of ${name}. If the stopped OSDs show an older one, the command will then ask for --first-pool.`,
+        `Only the spec names the first data pool of ${name}. If the stopped OSDs show an older one, the command will then ask for --first-pool. If dataPools has always begun with this pool, add --first-pool ${name}=${dataPools[0]} now.`,
       otherIds.length > 0 &&
         `PersistentVolumes of ${name} with the id ${otherIds.join(" or ")} in their handles will not mount. If the file system had that id last, add --fs-id ${name}=ID.`,
     ].filter((line) => line !== false);
@@ -34,13 +34,16 @@ function explainPools({ name, metadataPool, dataPools, id, evidence }: PlannedFi
 export function explainFilesystemRefusal(refusal: FilesystemRefusal): string {
   const { name } = refusal;
   const leaveOut = `--without fs.${name}`;
+  const waysWithRanks = `go on with ${leaveOut}, and recover it by hand; or, if it had only one rank when the mons were lost, go on with --one-rank ${name}`;
   switch (refusal.type) {
     case "filesystemUnknown":
       return `the pools have the file system ${name}, which has no CephFilesystem; create that as it was, or go on with ${leaveOut}`;
     case "severalRanks":
       return `CephFilesystem ${name} has an activeCount above 1, and Ceph recovers only one rank; go on with ${leaveOut}, and recover it by hand; lowering activeCount now does not merge the ranks`;
     case "hadSeveralRanks":
-      return `file system ${name} has ${refusal.evidence.ranks} ranks in ${refusal.evidence.source}, and Ceph recovers only one; go on with ${leaveOut}, and recover it by hand; or, if Ceph had stopped the other ranks before the mons were lost, go on with --one-rank ${name}`;
+      return `file system ${name} has ${refusal.evidence.ranks} ranks in ${refusal.evidence.source}, and Ceph recovers only one; ${waysWithRanks}`;
+    case "reportedSeveralRanks":
+      return `the status of CephFilesystem ${name} names the active MDSs ${sayObjects(refusal.mdss)}, and Ceph recovers only one rank; ${waysWithRanks}`;
     case "firstPoolUnknown":
       return `${refusal.pool ?? "the first of dataPools"} is not a data pool of file system ${name}; name the pool that the file system was created with in --first-pool ${name}=POOL, or go on with ${leaveOut}`;
     case "firstPoolDisproved":
@@ -52,7 +55,11 @@ export function explainFilesystemRefusal(refusal: FilesystemRefusal): string {
         hint.by === "status"
           ? `its status names ${hint.pool} as the first`
           : `the oldest is ${hint.pool}`;
-      return `no backup or store shows the first data pool of file system ${name}, and a wrong one breaks hard links: its spec ${bySpec}, but ${byHint}; give a backup with --from, or name the pool that the file system was created with, probably --first-pool ${name}=${hint.pool}`;
+      const advice =
+        hint.by === "status"
+          ? `, probably --first-pool ${name}=${hint.pool}`
+          : ` in --first-pool ${name}=POOL; the age of a pool proves nothing, and the spec is right if you have never reordered dataPools or removed one`;
+      return `no backup or store shows the first data pool of file system ${name}, and a wrong one breaks hard links: its spec ${bySpec}, but ${byHint}; give a backup with --from, or name the pool that the file system was created with${advice}`;
     }
     case "idInDoubt":
       return `no backup or store shows the id of file system ${name}, and its PersistentVolumes have the ids ${sayObjects(refusal.ids.map(String))}; give a backup with --from, or take the id from the newest volume, whose volumeHandle has it in the 16 hex digits before the uuid, and go on with --fs-id ${name}=ID`;

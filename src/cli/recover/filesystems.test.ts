@@ -14,6 +14,7 @@ import {
   withSeveralRanks,
 } from "./filesystems.ts";
 import type { TaggedPool } from "./node-program.ts";
+import { declaredFilesystems } from "./observe.ts";
 import type { RecoveryOptions } from "./recovery.ts";
 
 describe("a file system on the pools of an OSD map", () => {
@@ -29,6 +30,7 @@ describe("a file system on the pools of an OSD map", () => {
     dataPools: ["first", "more"],
     activeCount: 1,
     reportedFirstPool: undefined,
+    reportedMdss: ["fs-a"],
     volumeIds: [3],
   };
   const past: Evidence = {
@@ -80,6 +82,13 @@ describe("a file system on the pools of an OSD map", () => {
     expect(withSeveralRanks([declared, { ...declared, activeCount: 2 }], { without: [] })).toEqual([
       { type: "severalRanks", name: "fs" },
     ]);
+  });
+
+  test("is refused if its status names several active MDSs, even beside evidence of one rank", () => {
+    const wide = { reportedMdss: ["fs-a", "fs-b"] };
+    expect(resultFor(wide)).toBe("reportedSeveralRanks");
+    expect(resultFor(wide, [past])).toBe("reportedSeveralRanks");
+    expect(resultFor(wide, [], { withOneRank: ["fs"] })).toBe("first,more 3");
   });
 
   test("is refused if the spec begins with another pool than the status names, or else than the oldest", () => {
@@ -217,7 +226,9 @@ describe("a rebuild", () => {
     const { code, output } = await recoverIn(world);
 
     expect([code, output]).toEqual([1, expect.stringContaining("the oldest is myfs-first")]);
-    expect(output).toMatch(/Only the spec names the first data pool.*\nWaiting/);
+    expect(output).toMatch(/Only the spec names .*--first-pool myfs=myfs-fast now\.\nWaiting/);
+    expect(output).toMatch(/--first-pool myfs=POOL; .* the spec is right if you have never/);
+    expect(output).not.toContain("myfs=myfs-first");
     expect(output).not.toContain("Rebuilding");
   });
 
@@ -232,6 +243,37 @@ describe("a rebuild", () => {
 
     expect(await refusalIn(world, { backup })).toContain("has 2 ranks in the backup");
     expect(await refusalIn(world, { backup, withOneRank: ["typo"] })).toContain('name "typo"');
+  });
+
+  test("refuses without a backup if the status shows two ranks, although activeCount is 1 by now", async () => {
+    const world = await worldWith({ metadataServer: { activeCount: 2 } });
+    await loseStores(world);
+    await world.kube.mergePatch(CephFilesystem, key, {
+      spec: { metadataServer: { activeCount: 1 } },
+    });
+    await world.settle();
+
+    expect(await refusalIn(world)).toMatch(/active MDSs myfs-. and myfs-.*--one-rank myfs$/);
+
+    const { code, output } = await recoverIn(world, { withOneRank: ["myfs"], isDryRun: true });
+    expect([code, output]).toEqual([0, expect.stringContaining("File system myfs gets")]);
+  });
+
+  test("takes the ids of released volumes only if there are no others", async () => {
+    const world = await worldWith({});
+    const ids = async () => (await declaredFilesystems(world.kube, { namespace }))[0]?.volumeIds;
+    await addVolume(world, "pvc-a", 1);
+    await world.kube.mergePatch(
+      PersistentVolume,
+      { name: "pvc-a" },
+      { status: { phase: "Released" } },
+      { subresource: "status" },
+    );
+    expect(await ids()).toEqual([1]);
+
+    await addVolume(world, "pvc-b", 2);
+
+    expect(await ids()).toEqual([2]);
   });
 
   test("takes the id from a backup, and not from the volume of an earlier file system", async () => {
@@ -261,14 +303,14 @@ describe("a rebuild next to old stores", () => {
   ];
   const past = { name: "myfs", id: 7, metadataPool: 2, firstDataPool: 3, ranks: 1 };
 
-  async function sceneWithOldStores() {
+  async function sceneWithOldStores(poolsOfOsds = pools) {
     const scene = await createRecoveryScene();
     const reordered = filesystemWith({ dataPools: poolsNamed("fast", "first") });
     await scene.world.kube.create(CephFilesystem, reordered);
     const saved = { users: [], configKeys: {}, filesystems: [past] };
     changeStores(scene, { osdEpoch: 40, pools, saved });
     for (const place of scene.osdPlaces)
-      Object.assign(scene.node(place), { areRunning: true, collected: { pools } });
+      Object.assign(scene.node(place), { areRunning: true, collected: { pools: poolsOfOsds } });
     return scene;
   }
 
@@ -282,12 +324,33 @@ describe("a rebuild next to old stores", () => {
     ]);
   });
 
+  const withFastFirst = { mayRebuild: true, firstPools: new Map([["myfs", "myfs-fast"]]) };
+
+  test("takes the user's first pool for a file system that was created anew since", async () => {
+    const scene = await sceneWithOldStores(pools.map((pool) => ({ ...pool, id: pool.id + 10 })));
+
+    await scene.run(withFastFirst);
+
+    expect(scene.node("node1").rebuiltWith?.filesystems).toMatchObject([
+      { dataPools: ["myfs-fast", "myfs-first"] },
+    ]);
+  });
+
+  test("warns of a first pool that they disprove, and refuses it if the OSDs have the same pools", async () => {
+    const scene = await sceneWithOldStores();
+
+    await expect(scene.run(withFastFirst)).rejects.toThrow("is myfs-first in the store of mon");
+
+    expect(scene.said.join("\n")).toContain("and then refuse: the first data pool");
+    expect(scene.node("node1").rebuiltWith).toBeUndefined();
+  });
+
   test("believes none that the user has left out", async () => {
     const scene = await sceneWithOldStores();
 
     const run = scene.run({ mayRebuild: true, without: ["mon.a", "mon.b", "mon.c"] });
 
-    await expect(run).rejects.toThrow("--first-pool myfs=myfs-first");
+    await expect(run).rejects.toThrow("the oldest is myfs-first");
     expect(scene.writes).toEqual([]);
   });
 });

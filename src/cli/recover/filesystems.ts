@@ -15,6 +15,8 @@ export interface DeclaredFilesystem {
   readonly activeCount: number;
   /** The first data pool in the status, which the operator wrote while Ceph answered. */
   readonly reportedFirstPool: string | undefined;
+  /** The active MDSs in that status, one for each rank. */
+  readonly reportedMdss: readonly string[];
   /** The different ids in the handles of its PersistentVolumes. */
   readonly volumeIds: readonly number[];
 }
@@ -33,6 +35,7 @@ export interface FilesystemFacts {
 export type FilesystemRefusal = { readonly name: string } & (
   | { readonly type: "filesystemUnknown" | "severalRanks" }
   | { readonly type: "hadSeveralRanks"; readonly evidence: Evidence }
+  | { readonly type: "reportedSeveralRanks"; readonly mdss: readonly string[] }
   | { readonly type: "firstPoolUnknown"; readonly pool: string | undefined }
   | { readonly type: "firstPoolDisproved"; readonly pool: string; readonly evidence: Evidence }
   | {
@@ -43,7 +46,10 @@ export type FilesystemRefusal = { readonly name: string } & (
   | { readonly type: "idInDoubt"; readonly ids: readonly number[] }
 );
 
-/** The pool that was probably the first: by the status, or because it has the lowest id. */
+/**
+ * The pool that may have been the first: by the status, or because it has the lowest id. The
+ * operator creates the pools of a spec at the same time, so their ids can only raise a doubt.
+ */
 interface Hint {
   readonly pool: string;
   readonly by: "status" | "age";
@@ -71,7 +77,7 @@ interface OwnPools {
  *
  * 1. It needs a CephFilesystem, unless `--without` leaves it to the user.
  * 2. The newest backup or store that shows it on these pools is the evidence.
- * 3. Ceph recovers only one rank, so the evidence must not show more.
+ * 3. Ceph recovers only one rank, so neither the evidence nor the status may show more.
  * 4. The evidence decides the first data pool. Without evidence, the spec and the hint must agree.
  * 5. The evidence decides the id. Without evidence, all PersistentVolumes must agree.
  *
@@ -95,7 +101,10 @@ export function lostFilesystems(
     const evidence = facts.evidence.find((each) => each.name === name && isOnPools(each, own));
     const first = chooseFirstPool(declared, own.data, evidence, choices);
     const id = chooseId(declared, evidence, choices);
-    refusals.push(...againstPastRanks(evidence, choices), ...[first, id].filter(isRefusal));
+    refusals.push(
+      ...againstPastRanks(declared, evidence, choices),
+      ...[first, id].filter(isRefusal),
+    );
     if (isRefusal(first) || isRefusal(id)) continue;
     const further = own.data.map((pool) => pool.name).filter((pool) => pool !== first);
     const confirmation =
@@ -161,11 +170,20 @@ function isOnPools(past: PastFilesystem, { metadata, data }: OwnPools): boolean 
   return past.metadataPool === metadata.id && data.some(({ id }) => id === past.firstDataPool);
 }
 
-/** A recovered file system does not replay the journals of further ranks. */
-function againstPastRanks(evidence: Evidence | undefined, choices: Choices): FilesystemRefusal[] {
-  if (evidence === undefined || evidence.ranks <= 1) return [];
-  if (choices.withOneRank?.includes(evidence.name)) return [];
-  return [{ type: "hadSeveralRanks", name: evidence.name, evidence }];
+/**
+ * A recovered file system does not replay the journals of further ranks. Those may have started
+ * after the last backup, so the status counts even beside evidence of one rank.
+ */
+function againstPastRanks(
+  { name, reportedMdss }: DeclaredFilesystem,
+  evidence: Evidence | undefined,
+  choices: Choices,
+): FilesystemRefusal[] {
+  if (choices.withOneRank?.includes(name)) return [];
+  if (evidence !== undefined && evidence.ranks > 1)
+    return [{ type: "hadSeveralRanks", name, evidence }];
+  if (reportedMdss.length > 1) return [{ type: "reportedSeveralRanks", name, mdss: reportedMdss }];
+  return [];
 }
 
 /** The first data pool has the backtraces of all files, which hard links and repairs need. */

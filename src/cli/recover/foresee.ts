@@ -103,7 +103,7 @@ export function filesystemFacts(
   const isReplaced = (found.fsid ?? plan.fsid) !== plan.fsid || plan.givenUp.length > 0;
   return {
     declared: declared.map((each) =>
-      isReplaced ? { ...each, reportedFirstPool: undefined } : each,
+      isReplaced ? { ...each, reportedFirstPool: undefined, reportedMdss: [] } : each,
     ),
     evidence: formerMaps(plan, found, options)
       .filter((maps) => hasKeptOsd(maps, plan))
@@ -120,11 +120,15 @@ export interface Forecast {
   readonly likely: readonly Refusal[];
 }
 
-/** Only the user can settle these, so no daemon stops for a newer map. */
+/**
+ * A flag settles each of these, so no daemon stops for a newer map. `firstPoolDisproved` is not
+ * among them: a file system that was created anew since the evidence may need that very
+ * `--first-pool`, and only the OSDs' map shows that.
+ */
 const doubts: readonly Refusal["type"][] = [
   "hadSeveralRanks",
+  "reportedSeveralRanks",
   "firstPoolInDoubt",
-  "firstPoolDisproved",
   "idInDoubt",
 ];
 

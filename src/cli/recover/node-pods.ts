@@ -154,7 +154,7 @@ export async function startPods(
   const own = () => kube.list(Pod, { namespace: context.namespace, labels: { app } });
   const podOf = (pods: readonly Pod[], place: string) =>
     pods.find(({ metadata }) => metadata.name === podName(app, place));
-  const waitUntilClearPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
+  const waitUntilNoPod = (seconds: number, isLate: (pod: Pod) => boolean, what: string) =>
     waitUntilClear(clock, seconds, async () => {
       const late = (await own()).filter(isLate);
       const name = places.find((place) => podOf(late, place.name) !== undefined)?.name;
@@ -163,7 +163,7 @@ export async function startPods(
       );
     });
   await removePods(tools, context.namespace, app);
-  await waitUntilClearPod(120, () => true, "of an earlier run has not ended; check its node");
+  await waitUntilNoPod(120, () => true, "of an earlier run has not ended; check its node");
   for (const place of places) {
     const create = (wanted = {}) => kube.create(Pod, podFor(site, app, place, wanted));
     // a quota or a policy may keep the class from this namespace
@@ -171,12 +171,12 @@ export async function startPods(
       isKubeError(error, "forbidden", "invalid") ? create() : Promise.reject(error),
     );
   }
-  await waitUntilClearPod(
+  await waitUntilNoPod(
     60,
     ({ spec }) => spec?.nodeName === undefined,
     "finds no node; see its events, and bring back the node of its volume",
   );
-  await waitUntilClearPod(
+  await waitUntilNoPod(
     600,
     ({ status }) => status?.phase !== "Running" && status?.phase !== "Failed",
     `does not run; check that its node can pull ${image} and attach its volumes`,

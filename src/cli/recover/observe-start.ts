@@ -11,6 +11,7 @@ import { type OsdMap, osdDump, osdUse } from "../../ceph/commands/osd.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import type { Seen } from "../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
+import { namedByLabel } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { type Clock, Node, Pod, type Stored, type StoredKube } from "../../kube/index.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
 import { reachCeph } from "../connect.ts";
@@ -57,13 +58,14 @@ export async function observeStart(
   const ceph = connection && (await askCeph(connection));
   const pods = await kube.list(Pod, { namespace, labels: { rook_cluster: namespace } });
   const filesystems = await kube.list(CephFilesystem, { namespace });
+  const nodes = await kube.list(Node);
   const now = clock.now();
   const warnings = await warningsAbout(kube, { pods, jobs: [], now });
   return {
     now,
     cluster,
-    spec: withDefaults(cluster.spec),
-    nodes: await kube.list(Node),
+    spec: withDefaults(namedByLabel(cluster.spec, nodes)),
+    nodes,
     deployments: await daemonsIn(kube, namespace),
     pods,
     // a daemon that is only slow fails its probe too

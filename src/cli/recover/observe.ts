@@ -343,7 +343,7 @@ async function fsidIn(kube: StoredReader, namespace: string): Promise<string | u
 /** The CephFilesystems of the namespace, and those that the backup will bring back. */
 export async function declaredFilesystems(
   kube: StoredReader,
-  { namespace }: BuildContext,
+  { namespace }: Pick<BuildContext, "namespace">,
   backup?: Backup,
 ): Promise<DeclaredFilesystem[]> {
   const volumes = await kube.list(PersistentVolume);
@@ -362,6 +362,7 @@ export async function declaredFilesystems(
         dataPools: dataPoolsOf(filesystem),
         activeCount: filesystem.spec.metadataServer?.activeCount ?? 1,
         reportedFirstPool: filesystem.status?.info?.["firstDataPool"],
+        reportedMdss: filesystem.status?.info?.["active"]?.split(",").filter(Boolean) ?? [],
         volumeIds: filesystemIdsOf(volumes.filter(({ metadata }) => own.includes(metadata.name))),
       };
     }),

@@ -51,6 +51,7 @@ export function formerCluster(
 
 /** What Kubernetes has now. */
 export interface PresentCluster {
+  /** Its `storage.nodes` has the hostname labels, as `namedByLabel` gives them. */
   readonly spec: NormalizedClusterSpec;
   readonly nodes: readonly Stored<Node>[];
   readonly deployments: readonly Stored<Deployment>[];

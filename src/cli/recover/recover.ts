@@ -1,7 +1,8 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { formatMonHost, monAddressAt } from "../../ceph/mon-host.ts";
 import { names } from "../../daemons/names.ts";
-import { type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
+import { namedByLabel, type PlacedMon } from "../../kinds/ceph-cluster/for-recovery.ts";
 import { ConfigMap, Node, Pod, Secret, type Stored } from "../../kube/index.ts";
 import { backupKey } from "../../reconcile/cluster/recovery.ts";
 import { tenantOf } from "../../reconcile/cluster/tenant.ts";
@@ -459,9 +460,10 @@ async function propose(run: Run, plan: Plan, found: Survey): Promise<void> {
   const risks = explainRisks(plan, found, options.trusted);
   for (const line of [...explainPlan(plan, found, options.backup), ...risks, ...foreseen])
     say(line);
+  const nodes = await kube.list(Node);
   const obstacles = osdObstacles(formerCluster(plan, found, options), {
-    spec: site.context.spec,
-    nodes: await kube.list(Node),
+    spec: withDefaults(namedByLabel(site.cluster.spec, nodes)),
+    nodes,
     deployments: await daemonsIn(kube, options.namespace),
     isUnderRook: run.rook !== undefined,
   });

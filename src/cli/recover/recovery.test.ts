@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { createTestWorld } from "../../../test/support/test-world.ts";
-import { ConfigMap } from "../../kube/index.ts";
+import { ConfigMap, monotonicMs } from "../../kube/index.ts";
 import { checking, type RecoveryTools } from "./recovery.ts";
 
 const key = { namespace: "rook-ceph", name: "example" };
@@ -27,4 +27,10 @@ test.each<[string, (tools: RecoveryTools) => Promise<unknown>]>([
     "not alone",
   );
   expect(await world.names(ConfigMap)).not.toContain(key.name);
+});
+
+test("the checking tools keep the monotonic clock", () => {
+  const tools = { clock: { now: () => 9000, monotonic: () => 5 } } as RecoveryTools;
+
+  expect(monotonicMs(checking(tools, async () => {}).clock)).toBe(5);
 });

@@ -1,6 +1,7 @@
 import {
   type Clock,
   type createPodExec,
+  monotonicMs,
   type Pod,
   type Stored,
   type StoredKube,
@@ -44,7 +45,7 @@ export interface RecoveryOptions {
   /** The first data pools and the ids that the user gives file systems, by their names. */
   readonly firstPools?: ReadonlyMap<string, string>;
   readonly filesystemIds?: ReadonlyMap<string, number>;
-  /** The file systems that had one rank in the end, whatever a backup or a store shows. */
+  /** The file systems that had one rank in the end, whatever else shows more. */
   readonly withOneRank?: readonly string[];
   readonly isDryRun: boolean;
   /** The content of `--from`. */
@@ -101,6 +102,7 @@ export function checking(tools: RecoveryTools, check: () => Promise<void>): Reco
     confirm: () => confirm().then(checked),
     clock: {
       now: () => clock.now(),
+      monotonic: () => monotonicMs(clock),
       after: (...call) => clock.after(...call),
       sleep: (...call) => clock.sleep(...call).then(checked),
     },

@@ -8,17 +8,19 @@ import {
   recoverIn,
   renameNodes,
 } from "../../../test/support/recover-world.ts";
-import { clockOfCommand } from "../../../test/support/recovery-scene.ts";
+import { clockOfCommand, createRecoveryScene } from "../../../test/support/recovery-scene.ts";
 import { setNodeAddresses } from "../../../test/support/set-node-addresses.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
+import { osdDump } from "../../ceph/commands/osd.ts";
 import { Deployment, KubeError, keyOf, Node, Pod, type StoredKube } from "../../kube/index.ts";
 import { disksAnnotation } from "../../simkube/controllers/nodes.ts";
-import { typedStore } from "../../simkube/index.ts";
+import { newNode, runningNodeStatus, typedStore } from "../../simkube/index.ts";
 import type { Restored } from "./decide-start.ts";
 import { explainTroubles } from "./explain-start.ts";
+import { hostnameLabel } from "./places.ts";
 import { watchStart } from "./watch.ts";
 
 /** With serial numbers, the simulated disks stay with their machines. */
@@ -128,6 +130,26 @@ describe("after the nodes were renamed, a recovery", () => {
   });
 });
 
+test("the plan accepts the name of a Node in storage.nodes, as the operator does", async () => {
+  const { world, run, said } = await createRecoveryScene();
+  const store = typedStore(world.sim.store);
+  const name = "node2.example.com";
+  await world.kube.delete(Node, { name: "node2" });
+  const node = store.create(Node, newNode(name, { address: "192.0.2.2", disks: "" }));
+  store.setStatus(Node, node, runningNodeStatus(["192.0.2.2"], world.clock.now()));
+  await world.kube.mergePatch(
+    Node,
+    { name },
+    { metadata: { labels: { [hostnameLabel]: "node2" } } },
+  );
+  await world.clock.advance(120_000);
+  await patchSpec(world, { storage: { nodes: [{ name: "node1" }, { name }] } });
+
+  await run({ isDryRun: true });
+
+  expect(said.join("\n")).toContain("  - osd.2 on node3 cannot start until spec.storage.nodes");
+});
+
 describe("the watch after a recovery", () => {
   async function worldWithFilesystem(): Promise<TestWorld> {
     const world = await createSettledWorld({ devices });
@@ -179,6 +201,54 @@ describe("the watch after a recovery", () => {
     world.ceph.surround(async ({ prefix }, run) => (prefix === "osd df" ? { nodes } : run()));
 
     expect(await watchIn(world)).toEqual(stillWaits("osd.1"));
+  });
+
+  test("waits for an OSD that is down in the map, although it runs and has reported", async () => {
+    const world = await createSettledWorld({ devices });
+    const map = await osdDump(world.ceph.admin());
+    const osds = map.osds.map((each) => (each.osd === 1 ? { ...each, up: 0 } : each));
+    world.ceph.surround(async ({ prefix }, run) =>
+      prefix === "osd dump" ? { ...map, osds } : run(),
+    );
+
+    expect(await watchIn(world)).toEqual(stillWaits("osd.1"));
+  });
+
+  test("believes neither the map nor the mgr about an OSD that has no Pod", async () => {
+    const world = await createSettledWorld({ devices });
+    const former = new Map<string, unknown>();
+    for (const prefix of ["osd dump", "osd df"])
+      former.set(prefix, await world.ceph.admin().command({ prefix }));
+    world.ceph.surround(async ({ prefix }, run) => former.get(prefix) ?? run());
+    await world.kube.delete(Deployment, { namespace, name: "rook-ceph-osd-1" });
+    await world.clock.advance(60_000);
+
+    expect(await watchIn(world, { isUnderRook: true })).toEqual(stillWaits("osd.1"));
+  });
+
+  test("does not blame storage.nodes for the name of a Node whose hostname label differs", async () => {
+    const world = await createSettledWorld({ devices });
+    const metadata = { labels: { [hostnameLabel]: "short" } };
+    await world.kube.mergePatch(Node, { name: "node2" }, { metadata });
+    const nodes = [0, 1, 2].map((id) => ({ id, kb: id === 1 ? 0 : 100 }));
+    world.ceph.surround(async ({ prefix }, run) => (prefix === "osd df" ? { nodes } : run()));
+    const osds = [{ id: 1, uuid: "u1", fsid: "f", place: "short" }];
+
+    expect(await watchIn(world, { osds })).toEqual(stillWaits("osd.1"));
+  });
+
+  test("exits with 2 and names the CephFilesystem that a file system in Ceph lacks", async () => {
+    const world = await worldWithFilesystem();
+    const former = await world.ceph.admin().command({ prefix: "fs dump" });
+    await world.kube.delete(CephFilesystem, { namespace, name: "myfs" });
+    await world.settle();
+    world.ceph.surround(async ({ prefix }, run) => (prefix === "fs dump" ? former : run()));
+
+    const { code, output } = await watchIn(world);
+
+    expect([code, output]).toEqual([2, expect.stringContaining("create CephFilesystem myfs")]);
+    expect(output).not.toContain("Waiting");
+    expect((await watchIn(world, { without: ["fs.myfs"] })).output).toContain("is recovered");
   });
 
   test("believes no map while the mgr does not answer", async () => {

@@ -1,6 +1,6 @@
 import { isKubeError } from "../../kube/index.ts";
 import { poll } from "../poll.ts";
-import { judgeStart, type Progress, type Restored } from "./decide-start.ts";
+import { judgeStart, type Lack, type Progress, type Restored } from "./decide-start.ts";
 import { explainOsdObstacles, explainTroubles, sayLacks } from "./explain-start.ts";
 import { observeStart, type WatchTools } from "./observe-start.ts";
 
@@ -80,8 +80,12 @@ function watch(tools: WatchTools, restored: Restored, timeoutMs: number): Promis
 
 function isOver(sight: Sight): boolean {
   if ("failure" in sight) return false;
-  return sight.lacks.length === 0 || sight.obstacles.some(({ type }) => type !== "formerSubnet");
+  const hasCertainObstacle = sight.obstacles.some(({ type }) => type !== "formerSubnet");
+  return hasCertainObstacle || !sight.lacks.some(mayEndByItself);
 }
+
+/** No operator starts the MDSs of a file system that has no CephFilesystem. */
+const mayEndByItself = (lack: Lack) => lack.type !== "filesystem" || lack.hasObject;
 
 function sayWaits(progress: Progress, now: number): string[] {
   if (isOver(progress)) return [];

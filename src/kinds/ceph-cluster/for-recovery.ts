@@ -9,6 +9,7 @@ export { takesMon, zoneOf, zonesIn } from "./mon/placement/zones.ts";
 export { monDeployment, monService } from "./mon/pod/build.ts";
 export { asRoot, claimMapper, claimNodes, lvmLocks } from "./osd/device-pod.ts";
 export { osdTrouble } from "./osd/trouble.ts";
+export { namedByLabel } from "./pass/named-by-label.ts";
 export { apps, names } from "./pass/names.ts";
 export type { PlacedMon } from "./pass/placed-mon.ts";
 export { mgrType, monType } from "./pods/daemon-types.ts";

@@ -22,12 +22,41 @@ export const mutants = [
   ]),
   ...inFile("src/cli/recover/decide-start.ts", test, [
     ["recover-end-believes-old-osd-map", "shows an OSD as up", " && hasReported", ""],
+    ["recover-end-takes-down-osd", "down in the map", "up === 1 && ", ""],
+    [
+      "recover-end-needs-no-osd-pod",
+      "an OSD that has no Pod",
+      " && hasReadyPod(start, apps.osd, String(id));\n}",
+      ";\n}",
+    ],
+    ["recover-end-sees-only-objects", "a file system in Ceph lacks", ", ...inCeph]", "]"],
     ["recover-end-needs-no-mgr", "mgr does not answer", "ceph.reported === undefined ?", "false ?"],
     [
       "recover-end-believes-old-fs-map",
       "shows an MDS as active",
       "hasReadyPod(start, mdsType.app, mds.name)",
       "true",
+    ],
+  ]),
+  ...inFile("src/cli/recover/osd-obstacles.ts", test, [
+    [
+      "recover-end-misses-unlisted-node",
+      "names storage.nodes",
+      "!storage.useAllNodes &&",
+      "false &&",
+    ],
+    [
+      "recover-end-misses-former-node",
+      "Deployments of Rook's OSDs",
+      "if (isUnderRook &&",
+      "if (false &&",
+    ],
+    ["recover-end-misses-former-subnet", "former addressRanges", "hasMoved ?", "false ?"],
+    [
+      "recover-end-blames-second-interface",
+      "former addressRanges",
+      "monAddresses.some(isInRanges) && ",
+      "",
     ],
   ]),
   ...inFile("src/cli/recover/watch.ts", test, [

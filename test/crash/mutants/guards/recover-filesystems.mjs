@@ -6,7 +6,13 @@ const test = "src/cli/recover/filesystems.test.ts";
 export const mutants = [
   ...inFile("src/cli/recover/filesystems.ts", test, [
     ["recover-ignores-ranks", "had several ranks", "activeCount > 1", "false"],
-    ["recover-fs-ignores-past-ranks", "had several ranks", "evidence.ranks <= 1", "true"],
+    ["recover-fs-ignores-past-ranks", "had several ranks", "evidence.ranks > 1", "false"],
+    [
+      "recover-fs-ignores-reported-ranks",
+      "several active MDSs",
+      "reportedMdss.length > 1",
+      "false",
+    ],
     [
       "recover-fs-prefers-spec",
       "newest evidence",
@@ -40,6 +46,12 @@ export const mutants = [
   ...inFile("src/cli/recover/foresee.ts", test, [
     ["recover-fs-refuses-late", "believes none", "isLatest || doubts.includes(type)", "isLatest"],
     [
+      "recover-fs-refuses-ranks-late",
+      "the status shows two ranks",
+      '  "reportedSeveralRanks",\n',
+      "",
+    ],
+    [
       "recover-fs-believes-discarded-store",
       "believes none",
       "isDiscarded(store, options)",
@@ -49,6 +61,10 @@ export const mutants = [
   ...inFile("src/cli/recover/foresee.ts", "src/cli/recover/foresee.test.ts", [
     ["recover-fs-believes-later-status", "taken the place", "isReplaced ?", "false ?"],
     ["recover-fs-believes-later-backup", "taken the place", "hasKeptOsd(maps, plan)", "true"],
+    ["recover-fs-disproves-late", "no OSD has a newer map", "isLatest || doubts", "doubts"],
+  ]),
+  ...inFile("src/cli/recover/observe.ts", test, [
+    ["recover-fs-counts-released", "released volumes", 'status?.phase !== "Released"', "true"],
   ]),
   ...inFile("src/cli/recover/recover.ts", test, [
     [

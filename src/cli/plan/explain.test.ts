@@ -62,7 +62,7 @@ test("the summary of a plan for 1,000 OSDs fits on one screen", () => {
 
   expect(
     summarizePlan(plan, plainScreen),
-  ).toBe(`The operator would delete 200 objects, change 1004 objects, run 1 Ceph command,
+  ).toBe(`The operator would delete 200 objects, change 1004 objects, run 1 Ceph command
 and restart 1004 daemons.
 
 These acts cannot be undone:

@@ -116,7 +116,7 @@ function headline(plan: Plan): string {
   const acts = amounts.flatMap(([verb, amount, noun]) =>
     amount === 0 ? [] : `${verb} ${counted(amount, noun)}`,
   );
-  return `The operator would ${new Intl.ListFormat("en").format(acts)}.`;
+  return `The operator would ${sayObjects(acts, acts.length)}.`;
 }
 
 const dangers = (plan: Plan): Section[] => [

@@ -35,7 +35,8 @@ export const versionRules = {
     under: "rook",
     level: "warning",
     needs: "field",
-    meaning: "The mgr's module `rook` crashes again and again in this version of Ceph.",
+    meaning:
+      "The mgr's module `rook` crashes again and again in this version of Ceph, or uses up the mgr's memory.",
     remedy: "Set `enabled` to false for that module.",
     find: crashingModule,
   },
@@ -95,11 +96,22 @@ function refusedUploads(_store: KubeObject, { cephVersion }: HazardFacts): Hazar
   return [{ field: "spec.gateway", message }];
 }
 
+const crashesOften = (version: string) =>
+  `crashes every 15 s in Ceph ${version} (https://github.com/rook/rook/issues/18124), and only the newest releases of Rook turn it off themselves`;
+
+/** What the mgr's module `rook` does, by the version of Ceph. */
+const moduleFaults: Readonly<Record<string, string>> = {
+  "20.2.2": "uses up the mgr's memory in Ceph 20.2.2 (https://github.com/rook/rook/issues/17786)",
+  "20.2.3": crashesOften("20.2.3"),
+  "20.2.4": crashesOften("20.2.4"),
+};
+
 function crashingModule(cluster: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
   const modules = clusterSpecOf(cluster).mgr?.modules ?? [];
   const index = modules.findIndex(({ name, enabled }) => name === "rook" && enabled === true);
   const version = cephVersion === undefined ? "" : sayVersion(cephVersion);
-  if (index < 0 || !["20.2.3", "20.2.4"].includes(version)) return [];
-  const message = `mgr.modules enables the module rook, which crashes every 15 s in Ceph ${version} (https://github.com/rook/rook/issues/18124), and only the newest releases of Rook turn it off themselves; set enabled to false`;
+  const fault = moduleFaults[version];
+  if (index < 0 || fault === undefined) return [];
+  const message = `mgr.modules enables the module rook, which ${fault}; set enabled to false`;
   return [{ field: `spec.mgr.modules[${index}]`, message }];
 }

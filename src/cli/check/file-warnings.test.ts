@@ -197,6 +197,17 @@ describe("under Rook", () => {
       release("cephImage: { tag: v20.2.5 }", chart, "v1.18.2"),
       ["NoEffect"],
     ],
+    ["cephVersion with the chart 1.18.3", release(inSpec, chart, "v1.18.3"), ["KeyRenderedTwice"]],
+    [
+      "cephImage with the chart 1.18.3",
+      release("cephImage: { tag: v20.2.5 }", chart, "v1.18.3"),
+      [],
+    ],
+    [
+      "the mgr's module rook with Ceph 20.2.2",
+      cluster("mgr: { modules: [{ name: rook, enabled: true }] }", "v20.2.2"),
+      ["RookModuleCrashes"],
+    ],
     ["a release candidate of Ceph 21", cluster("", "v21.1.0"), ["UnsupportedCeph"]],
     [
       "csi beside cephClusterSpec",

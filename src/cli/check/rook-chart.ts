@@ -31,18 +31,22 @@ function entriesWithoutClass(release: Release): (FieldFinding & Place)[] {
   );
 }
 
-/** Up to 1.18, the image belongs in `cephClusterSpec.cephVersion`. From 1.19 on, in `cephImage`. */
+/**
+ * Up to 1.18, the image belongs in `cephClusterSpec.cephVersion`. From 1.19 on, it belongs in
+ * `cephImage`. So it does in 1.18.3, whose change the next release took back.
+ */
 function misplacedImage(release: Release): (FieldFinding & Place)[] {
   const [, minor] = /^v?1\.(\d+)\./.exec(release.version ?? "") ?? [];
   if (minor === undefined) return [];
   const values = valuesOf(release);
   const inSpec = values.at("cephClusterSpec", "cephVersion");
   const image = values.at("cephImage");
-  if (Number(minor) >= 19) {
+  const isEarly = /^v?1\.18\.3$/.test(release.version ?? "");
+  if (Number(minor) >= 19 || isEarly) {
     // `cephImage: null` removes the chart's default, and so its own cephVersion
     const isRemoved = release.layers.some((layer) => layer.at("cephImage").value === null);
     const field = "cephClusterSpec.cephVersion";
-    const message = `Rook's chart 1.${minor} writes cephVersion itself, so with the value ${field} the key occurs twice, which Flux and Kustomize refuse; use cephImage instead`;
+    const message = `Rook's chart ${isEarly ? "1.18.3" : `1.${minor}`} writes cephVersion itself, so with the value ${field} the key occurs twice, which Flux and Kustomize refuse; use cephImage instead`;
     if (!inSpec.isMap || isRemoved) return [];
     return [{ ...inSpec.place, ...warning("KeyRenderedTwice", "rule", field, message) }];
   }

@@ -5,6 +5,14 @@ const test = `${cluster}/unreadable-override.test.ts`;
 
 /** The holds while no daemon could start, because Ceph cannot read its ceph.conf. */
 export const mutants = [
+  ...inFile(`${cluster}/osd/removal/step.ts`, `${cluster}/osd/removal/migration.test.ts`, [
+    [
+      "override-holds-no-migration",
+      "cannot read the override",
+      "isQuiet && world.isOverrideUnreadable !== true",
+      "isQuiet",
+    ],
+  ]),
   ...inFile("src/daemons/rollout/roll-out.ts", test, [
     [
       "override-holds-no-restart",

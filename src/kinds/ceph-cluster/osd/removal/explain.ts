@@ -21,7 +21,7 @@ const daemonsOf = (osds: readonly PlacedOsd[]) => sayObjects(osds.map(({ id }) =
 /** The progress of the first few removals, or what the next migration waits for. */
 export function sayRemovals(world: World, { underWay, queued, waiting }: Removals): string {
   if (underWay.length === 0)
-    return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(waiting)}`;
+    return `Migrating OSDs: ${queued.length} left; the next one waits until ${sayAwaited(world, waiting)}`;
   const first = underWay.slice(0, 3);
   const others = underWay.slice(3);
   return [
@@ -36,7 +36,8 @@ export function sayRemovals(world: World, { underWay, queued, waiting }: Removal
   ].join("; ");
 }
 
-function sayAwaited([first]: Removals["waiting"]): string {
+function sayAwaited(world: World, [first]: Removals["waiting"]): string {
+  if (world.isOverrideUnreadable === true) return "Ceph can read rook-config-override";
   if (first === undefined) return "all OSDs are up and all PGs are clean";
   return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id}`;
 }

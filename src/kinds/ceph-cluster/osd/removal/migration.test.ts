@@ -2,7 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { namespace, osdWorld, patchSpec } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
-import { Deployment, Job } from "../../../../kube/kinds.ts";
+import { ConfigMap, Deployment, Job } from "../../../../kube/kinds.ts";
 
 const all = { useAllNodes: true, useAllDevices: true };
 const four = ["sdb#a", "sdb#b", "sdb#c", "sdb#d"];
@@ -44,6 +44,14 @@ describe("a migration", () => {
   test("does not begin while an OSD is out", async () => {
     const world = await osdWorld([...four, "sdb#e"], all);
     await world.ceph.admin().command({ prefix: "osd out", ids: ["4"] });
+
+    expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
+  });
+
+  test("does not begin while Ceph cannot read the override, which the new OSD would need", async () => {
+    const world = await osdWorld(four, all);
+    const data = { config: "[global]\nbdev_enable_discard = true" };
+    await world.kube.mergePatch(ConfigMap, { namespace, name: "rook-config-override" }, { data });
 
     expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
   });

@@ -98,8 +98,10 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
     all.every(({ goal }) => goal === undefined) &&
     input.isWhole &&
     isSound(world, input);
+  // The successor of a migrated OSD could not start while Ceph cannot read the override.
+  const mayBegin = isQuiet && world.isOverrideUnreadable !== true;
   const migrating = due.filter(
-    ({ begun }, index) => begun !== undefined || (index === 0 && isQuiet),
+    ({ begun }, index) => begun !== undefined || (index === 0 && mayBegin),
   );
   const underWay: Removal[] = [];
   for (const each of all) {

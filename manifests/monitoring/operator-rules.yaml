@@ -99,7 +99,7 @@ spec:
             severity: critical
           annotations:
             summary: Node {{ $labels.node }} is back without a reboot, and stays fenced
-            description: Reboot the node; the operator then lifts the fence. Until then, the node can mount no volume of Ceph, its applications may run nowhere, and the operator fences no other node. Do not remove the taint or the entries of the blocklist, because the old mounts would write stale data.
+            description: Reboot the node; if fencing is still on, the operator then lifts the fence. Until then, the node can mount no volume of Ceph, its applications may run nowhere, and the operator fences no other node. Do not remove the entries of the blocklist before the reboot, because the old mounts would write stale data. Remove the taint only if you cannot reboot the node, and Ceph needs its mon or OSDs.
         - alert: JackdawCertificateExpiring
           # a short-lived certificate gets a sixth of its life, because cert-manager renews it when a third is left
           expr: |

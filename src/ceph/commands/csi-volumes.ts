@@ -127,8 +127,12 @@ export interface FsMount {
  * The sessions of a file system's first rank, which every mount has until Ceph evicts it. It waits
  * for an active MDS.
  */
-export function filesystemMounts(ceph: Ceph, filesystem: string): Promise<FsMount[]> {
-  return ceph.command({ prefix: "csi mount ls", filesystem }, { target: "client" });
+export function filesystemMounts(
+  ceph: Ceph,
+  filesystem: string,
+  limit: { readonly timeoutMs?: number } = {},
+): Promise<FsMount[]> {
+  return ceph.command({ prefix: "csi mount ls", filesystem }, { target: "client", ...limit });
 }
 
 /** `ceph fs subvolume info`, only the fields in use, with the subvolume's metadata. */

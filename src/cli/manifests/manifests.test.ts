@@ -76,6 +76,14 @@ describe("jackdaw manifests", () => {
     expect(JSON.stringify(printed(...image))).not.toContain(key);
   });
 
+  test("warns above each Driver that the toleration replaces those of the user", () => {
+    const warnings = (...args: string[]) =>
+      renderManifests(files, read(args)).match(/^# spec.nodePlugin.tolerations replaces/gm) ?? [];
+
+    expect(warnings(...image, "--fence-dead-nodes")).toHaveLength(2);
+    expect(warnings(...image)).toEqual([]);
+  });
+
   test("marks the policy and its binding, so that Argo CD and Flux do not prune them", () => {
     const annotations = {
       "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",

@@ -16,6 +16,11 @@ export type ManifestFiles = Readonly<
 /** The namespace and the policies that these files name. */
 const inFiles = { namespace: "rook-ceph", policy: /^(keep-ceph|fence-nodes)\.rook-ceph$/ } as const;
 
+/** The command does not read the cluster, so it cannot keep the tolerations that a user has set. */
+const tolerationsWarning = `# spec.nodePlugin.tolerations replaces the list in an existing Driver, and overrides that of the
+# OperatorConfig. Add your own tolerations here before you apply this.
+`;
+
 /** The image of a clone, which no registry has. */
 const unpublished = "jackdaw/operator:dev";
 
@@ -62,9 +67,10 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
     return key === "image" && value === written ? image : value;
   };
   // kubectl reads YAML 1.1, in which a namespace such as `on` needs quotes
-  const documents = objects.map((object) =>
-    stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 }),
-  );
+  const documents = objects.map((object) => {
+    const text = stringify(renamed(object, namespace), replace, { version: "1.1", lineWidth: 0 });
+    return hasFencing && object.kind === "Driver" ? tolerationsWarning + text : text;
+  });
   return [...crds, ...documents].join("---\n");
 }
 

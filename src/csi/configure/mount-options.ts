@@ -83,9 +83,14 @@ export async function driverMountOptions(
     drivers[0];
   if (driver === undefined) return {};
   if (driver.spec?.kernelMountOptions !== undefined) return driver.spec.kernelMountOptions;
+  return (await driverDefaults(kube, namespace)).kernelMountOptions ?? {};
+}
+
+/** The settings that a Driver in the namespace inherits if it lacks them. */
+export async function driverDefaults(kube: StoredReader, namespace: string): Promise<DriverSpec> {
   const reading = kube.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
   const config = await unlessKubeError(reading, "notFound", "forbidden");
-  return config?.spec?.driverSpecDefaults?.kernelMountOptions ?? {};
+  return config?.spec?.driverSpecDefaults ?? {};
 }
 
 /** `a=1,b=2` as a map. */

@@ -57,6 +57,8 @@ describe("a fenced node that is back without a reboot", () => {
 
     expect(status.problems[0]).toMatchObject({ ...rebootOf("node3"), severity: "outage" });
     expect(remediesOf(status)).not.toContain("jackdaw recover");
+    expect(remediesOf(status)).toContain("Remove the taint only if you cannot reboot the node");
+    expect(remediesOf(status)).toContain("if fencing is still on, the operator then lifts");
   });
 
   test("is reported without its taint, too, and nobody is told to lift the fence", async () => {

@@ -33,7 +33,7 @@ export const isMonFenced = (seen: Observed): boolean =>
 /** The remedy for a node that `needsReboot`. */
 export const helpToReboot = (name: string): Advice =>
   advise(
-    `reboot ${name}; the operator then lifts the fence. Do not remove the taint or the entries of the blocklist: the node's old mounts would write stale data`,
+    `reboot ${name}; if fencing is still on, the operator then lifts the fence. Do not remove the entries of the blocklist before that: the node's old mounts would write stale data. Remove the taint only if you cannot reboot the node, and Ceph needs its mon or OSDs`,
   );
 
 export function fenceProblems(seen: Observed, away: readonly Away[]): Problem[] {

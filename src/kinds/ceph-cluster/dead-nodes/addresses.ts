@@ -66,6 +66,13 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
   const areMonsBehind = (address: string) =>
     mons.every(({ spec }) => !spec?.nodeName || nodesBehind(address).includes(spec.nodeName));
   const mayUseRouter = (node: Node) => areMonsOnHosts && !sharedBy(node).every(areMonsBehind);
+  const areComplete = (node: Node) => {
+    const listed = listedByUser(node);
+    if (listed === undefined) return false;
+    // The empty list is often set on all nodes at once, without a thought of their router.
+    if (listed.length === 0 && mayUseRouter(node)) return false;
+    return isDeclared(node) || isPlain(node);
+  };
   const inPods = Map.groupBy(
     pods.filter((pod) => !hasEnded(pod)),
     ({ spec }) => spec?.nodeName,
@@ -80,9 +87,7 @@ export function addressesIn({ nodes, pods }: Network): NodeAddresses {
     otherBehind: (node, address) =>
       nodesBehind(address).find((name) => name !== node.metadata.name) ?? "",
     usesPodRanges,
-    areComplete: (node) =>
-      isDeclared(node) ||
-      (listedByUser(node) !== undefined && isPlain(node) && !mayUseRouter(node)),
+    areComplete,
     otherUser: (name, addresses) =>
       nodes.find((node) => node.metadata.name !== name && overlap(addresses, usedBy(node)))
         ?.metadata.name,

@@ -148,6 +148,16 @@ const session = (address: string, user = "client.csi-rbd-node") => ({
   usesMsgr1: false,
 });
 const first = (options: Parameters<typeof node>[1]) => [node(1, options), ...others];
+const behindRouter = (n: number, annotations = {}) =>
+  node(n, {
+    annotations,
+    status: {
+      addresses: [
+        ...(node(n).status?.addresses ?? []),
+        { type: "ExternalIP", address: "203.0.113.1" },
+      ],
+    },
+  });
 const cases = (all: Readonly<Record<string, readonly [Scene, object]>>) =>
   test.each(Object.entries(all))("%s", (_name, [scene, expected]) =>
     expect(verdict(scene)).toMatchObject(expected),
@@ -361,6 +371,14 @@ describe("signs of life", () => {
       { answering: ["192.0.2.1:0/1"], sessions: [ofPeer("192.0.2.1")] },
       { type: "alive" },
     ],
+    "a client answers from the node's router, which a peer uses, too": [
+      {
+        nodes: [behindRouter(1), behindRouter(2), node(3)],
+        answering: ["203.0.113.1:0/1"],
+        sessions: [ofPeer("203.0.113.1")],
+      },
+      { type: "alive" },
+    ],
     "an unknown user answers": [
       { answering: ["198.51.100.7:0/1"], sessions: [session("198.51.100.7", "client.admin")] },
       { type: "alive" },
@@ -385,6 +403,10 @@ describe("signs of life", () => {
     "a session with its name is open": [
       { ...onlyFiles, mounts: mount("open", "203.0.113.1", "node1") },
       { type: "openSession" },
+    ],
+    "its session outlasts the client of its image": [
+      { applications: [application(["db", "files"].map(claim))], mounts: mount("open") },
+      usual,
     ],
     "its session is stale": [{ ...onlyFiles, mounts: mount("stale") }, usual],
     "its OSD has crashed beside an open session": [
@@ -422,16 +444,10 @@ describe("its addresses", () => {
     node(n, { annotations: { "network.rook.io/mon-ip": `198.51.100.${n}` } });
   const ofFlannel = (n: number, ip: string) =>
     node(n, { annotations: { "flannel.alpha.coreos.com/public-ip": ip } });
-  const behindRouter = (n: number, annotations = {}) =>
-    node(n, {
-      annotations,
-      status: {
-        addresses: [
-          ...(node(n).status?.addresses ?? []),
-          { type: "ExternalIP", address: "203.0.113.1" },
-        ],
-      },
-    });
+  const routedWith = (list: string) => ({
+    ...onHosts,
+    nodes: [behindRouter(1, { [addressesAnnotation]: list }), node(2), behindRouter(3)],
+  });
   const soon = "2026-01-03T00:00:00.000000+0000";
   const unknown = { type: "unknownAddresses" };
   const strange = { type: "strangeClient", address: "203.0.113.9" };
@@ -510,6 +526,14 @@ describe("its addresses", () => {
       { ...onHosts, nodes: [behindRouter(1), node(2), behindRouter(3)] },
       unknown,
     ],
+    "it may reach the mons through its router, and the user's list is empty": [
+      routedWith(""),
+      unknown,
+    ],
+    "a user lists its own address, so it does not use its router": [
+      routedWith("192.0.2.1"),
+      fence("192.0.2.1"),
+    ],
     "the mons are behind its router, too": [
       { ...onHosts, nodes: [behindRouter(1), behindRouter(2), node(3)] },
       fence("192.0.2.1"),
@@ -520,7 +544,11 @@ describe("its addresses", () => {
     ],
     "no Pod confirms its podCIDRs": [
       { applications: [application([claim("db")], "Running", "")] },
-      unknown,
+      { type: "uncheckedRange" },
+    ],
+    "no Pod confirms its podCIDRs, although a user lists its addresses": [
+      { nodes: declared(""), applications: [application([claim("db")], "Running", "")] },
+      { type: "uncheckedRange" },
     ],
     "a user's list has a mistake in a plain network": [{ nodes: declared("10.9.0.300") }, unknown],
     "a user's list has a mistake, and the mons show its clients": [

@@ -15,7 +15,7 @@
 // Ceph misses the node, too:
 //   8. Ceph has answered for each of the node's volumes.
 //   9. Ceph hears no daemon and no RBD client of the node.
-//  10. No MDS has an open session with the node.
+//  10. No MDS has an open session with the node, unless a mapped image answers for it.
 //  11. Ceph had a client or a daemon on the node, which it can miss.
 // The fence would stop all clients of the node, and no others:
 //  12. No other node uses an address that would be blocked.
@@ -67,6 +67,8 @@ export type Hold =
   | { readonly type: "sharedAddress"; readonly node: string }
   | { readonly type: "strangeClient"; readonly address: string }
   | { readonly type: "unknownAddresses" }
+  /** No Pod of the node has an address of the CNI, which would confirm its `podCIDRs`. */
+  | { readonly type: "uncheckedRange" }
   /** A Pod of the node has an `address` outside its `podCIDRs`. */
   | { readonly type: "strangePod"; readonly address: string }
   | { readonly type: "entryTaken"; readonly taken: TakenEntry };
@@ -210,8 +212,12 @@ function cephHearsNothing({ daemonsUp, answering }: Evidence): Hold | undefined 
   return isAlive ? { type: "alive", daemons: daemonsUp, volumes: answering } : undefined;
 }
 
-/** Rule 10. An MDS keeps the session of a silent client open for up to 5 minutes. */
-function noSessionIsOpen({ mounts }: Evidence): Hold | undefined {
+/**
+ * Rule 10. An MDS keeps the session of a silent client open for up to 5 minutes. The client of a
+ * mapped image answers for the whole kernel, so such a node need not wait for that.
+ */
+function noSessionIsOpen({ lost, mounts }: Evidence): Hold | undefined {
+  if (hasMappedImage(lost)) return undefined;
   return mounts.some(({ state }) => state !== "stale") ? { type: "openSession" } : undefined;
 }
 
@@ -252,7 +258,8 @@ function addressesAreComplete(evidence: Evidence): Hold | undefined {
   const areComplete = areAllSeen || addresses.areComplete(lost.node);
   // Only a Pod of this very node shows that the CNI takes its addresses from its `podCIDRs`.
   const isRangeUnchecked = addresses.usesPodRanges && podAddresses(lost).length === 0;
-  const areKnown = toBlock.length > 0 && areComplete && !isRangeUnchecked;
+  if (isRangeUnchecked) return { type: "uncheckedRange" };
+  const areKnown = toBlock.length > 0 && areComplete;
   return areKnown ? undefined : { type: "unknownAddresses" };
 }
 

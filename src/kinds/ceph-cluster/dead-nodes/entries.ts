@@ -1,8 +1,8 @@
 // The entries of Ceph's blocklist that make up a fence.
 //
-// Ceph has one entry for an address, and keeps its first end. The operator never removes the entry
-// of another. If an address is taken, the operator blocks the range with only that address, which
-// is a second entry.
+// Ceph has one entry for an address, and keeps its first end. The operator removes only entries
+// with its own end, or that of a driver. If an address is taken, the operator blocks the range with
+// only that address, which is a second entry.
 
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { type Blocked, blockedIn } from "../../../csi/observe/client-addresses.ts";

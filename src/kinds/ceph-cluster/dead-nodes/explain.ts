@@ -43,6 +43,8 @@ function explainHold(hold: Hold): string {
       return `JACKDAW_FENCE_DELAY gives it until ${sayTime(hold.until, Infinity)} to return`;
     case "neverHeard":
       return "Ceph had no client and no daemon on it, and so cannot tell whether it is alive";
+    case "uncheckedRange":
+      return "none of its Pods has an address of the CNI, so nothing confirms that its podCIDRs are the range to block";
     case "strangePod":
       return `its Pod at ${hold.address} is outside its podCIDRs, so the CNI uses other ranges than the Nodes say`;
     case "entryTaken":
@@ -99,11 +101,15 @@ export type TaintWait =
   | { readonly type: "clusters"; readonly namespaces: readonly string[] }
   | { readonly type: "unfenced"; readonly volumes: readonly string[] }
   /** The node is back, and the quorum or PGs need its `daemons`. */
-  | { readonly type: "needed"; readonly daemons: readonly string[] };
+  | { readonly type: "needed"; readonly daemons: readonly string[] }
+  /** The node is back, and has a mon or an OSD of the CephClusters in these `namespaces`. */
+  | { readonly type: "otherDaemons"; readonly namespaces: readonly string[] };
 
 export function explainWait({ node }: Fence, wait: TaintWait): string {
   if (wait.type === "needed")
     return `node ${node} does not get the taint ${outOfService}, because Ceph needs ${sayObjects(wait.daemons)}`;
+  if (wait.type === "otherDaemons")
+    return `node ${node} does not get the taint ${outOfService}, because the CephCluster in namespace ${sayObjects(wait.namespaces)} may need its mon or OSDs there`;
   const until =
     wait.type === "osds"
       ? `until the fence has reached ${sayObjects(wait.ids.map((id) => `osd.${id}`))}`

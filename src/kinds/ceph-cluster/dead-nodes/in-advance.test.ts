@@ -18,5 +18,12 @@ test("the taint evicts the plugins for RBD and CephFS that do not tolerate it", 
     driver("d.nfs"),
   ];
 
-  expect(evictedPlugins(drivers)).toEqual(["c.cephfs.csi.ceph.com"]);
+  expect(evictedPlugins(drivers, {})).toEqual(["c.cephfs.csi.ceph.com"]);
+});
+
+test("only a Driver without tolerations inherits those of the OperatorConfig", () => {
+  const drivers = [{ ...driver("a.rbd"), spec: {} }, driver("b.rbd", { key: "storage" })];
+  const defaults = { nodePlugin: { tolerations: [fenceToleration] } };
+
+  expect(evictedPlugins(drivers, defaults)).toEqual(["b.rbd.csi.ceph.com"]);
 });

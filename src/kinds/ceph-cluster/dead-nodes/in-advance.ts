@@ -1,6 +1,6 @@
 // What would prevent a fence, as far as the Nodes show it before one of them dies.
 
-import type { Driver } from "../../../csi/observe/drivers.ts";
+import type { Driver, DriverSpec } from "../../../csi/observe/drivers.ts";
 import { silentSince, taintFor } from "../../../csi/observe/out-of-service.ts";
 import { driverSuffix, typeOf } from "../../../csi/observe/volumes.ts";
 import { untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -55,9 +55,11 @@ export function obstaclesToFences(world: Pick<World, "nodes" | "pods" | "now">):
 
 /**
  * The names of the drivers for RBD and CephFS whose node plugins the taint would evict. Without its
- * plugin, a fenced node that returns at once keeps its Pods until it reboots.
+ * plugin, a fenced node that returns at once keeps its Pods until it reboots. A Driver without
+ * tolerations has those of the `defaults`.
  */
-export function evictedPlugins(drivers: readonly Stored<Driver>[]): string[] {
+export function evictedPlugins(drivers: readonly Stored<Driver>[], defaults: DriverSpec): string[] {
+  const inherited = defaults.nodePlugin?.tolerations ?? [];
   const fenced: Node = {
     apiVersion: "v1",
     kind: "Node",
@@ -66,7 +68,7 @@ export function evictedPlugins(drivers: readonly Stored<Driver>[]): string[] {
   };
   return drivers
     .filter(({ metadata }) => ["rbd", "cephfs"].includes(typeOf(metadata.name)))
-    .filter(({ spec }) => untoleratedTaint(fenced, spec?.nodePlugin?.tolerations ?? []))
+    .filter(({ spec }) => untoleratedTaint(fenced, spec?.nodePlugin?.tolerations ?? inherited))
     .map(({ metadata }) => metadata.name)
     .sort();
 }

@@ -32,7 +32,7 @@ export interface CephView {
   readonly images: ReadonlyMap<string, ImageClients>;
   /**
    * The mounts of the node's file systems, except where an MDS is taking over; undefined if no MDS
-   * was asked.
+   * was asked. Beside a mapped image, those of an MDS that did not answer are missing, too.
    */
   readonly mounts: readonly FsMount[] | undefined;
   /** An MDS is taking over one of these file systems, so its sessions say nothing. */

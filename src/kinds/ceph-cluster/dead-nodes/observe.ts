@@ -3,7 +3,11 @@ import { listIfInstalled, unlessKubeError } from "../../../api/if-installed.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { epochOfOsd } from "../../../ceph/commands/blocklist.ts";
-import { filesystemMounts, imageClients } from "../../../ceph/commands/csi-volumes.ts";
+import {
+  type FsMount,
+  filesystemMounts,
+  imageClients,
+} from "../../../ceph/commands/csi-volumes.ts";
 import { fsDump, takingOver } from "../../../ceph/commands/fs.ts";
 import { clientSessions, quorumStatus } from "../../../ceph/commands/mon.ts";
 import { type OsdMap, osdDump, osdMapAt } from "../../../ceph/commands/osd.ts";
@@ -33,7 +37,7 @@ export async function liveNode({ live }: Act, name: string): Promise<Stored<Node
  * An external cluster's key may not be allowed to ask its OSDs, so the operator does not fence
  * there.
  */
-async function fencingClusters({ kube }: Act): Promise<string[]> {
+export async function fencingClusters({ kube }: Act): Promise<string[]> {
   const own = (await kube.list(CephCluster)).filter((cluster) => !isExternal(cluster));
   return [...new Set(own.map(({ metadata }) => metadata.namespace))];
 }
@@ -90,8 +94,8 @@ async function askCeph(ceph: Ceph, lost: LostNode): Promise<CephView> {
   const clients =
     wanted.length === 0 ? [] : await imageClients(ceph, wanted, lost.node.metadata.name);
   const ofMdss = hasMappedImage(lost)
-    ? { mounts: undefined, isFailingOver: false }
-    : await askMdss(ceph, lost);
+    ? undefined
+    : await askMdss(ceph, lost, (name) => filesystemMounts(ceph, name));
   const { quorum_names: quorum, monmap } = await quorumStatus(ceph);
   return {
     quorum,
@@ -103,14 +107,32 @@ async function askCeph(ceph: Ceph, lost: LostNode): Promise<CephView> {
         clients[index] === undefined ? [] : [[volume, clients[index]] as const],
       ),
     ),
-    ...ofMdss,
+    // This comes last: a timeout ends the connection, and the next one may try the dead node's mon.
+    ...(ofMdss ?? (await askMdssBriefly(ceph, lost))),
   };
+}
+
+type MdsView = Pick<CephView, "mounts" | "isFailingOver">;
+
+/** The time that an MDS gets to list its sessions, if the fence does not depend on its answer. */
+const briefMs = 2000;
+
+/**
+ * A mapped image shows whether the node is alive, so its sessions only add addresses. An MDS that
+ * does not answer may have died with the node, and must not hold the fence.
+ */
+async function askMdssBriefly(ceph: Ceph, lost: LostNode): Promise<MdsView> {
+  const mountsOf = async (name: string) =>
+    (await orUndefined(filesystemMounts(ceph, name, { timeoutMs: briefMs }))) ?? [];
+  const view = await orUndefined(askMdss(ceph, lost, mountsOf));
+  return view ?? { mounts: undefined, isFailingOver: false };
 }
 
 async function askMdss(
   ceph: Ceph,
   { uses }: LostNode,
-): Promise<Pick<CephView, "mounts" | "isFailingOver">> {
+  mountsOf: (filesystem: string) => Promise<FsMount[]>,
+): Promise<MdsView> {
   const names = new Set(
     uses.own.flatMap((volume) =>
       isImage(volume) ? [] : (volume.spec?.csi?.volumeAttributes?.["fsName"] ?? ""),
@@ -121,9 +143,7 @@ async function askMdss(
   const busy = filesystems.flatMap(({ mdsmap }) =>
     names.has(mdsmap.fs_name) && takingOver(mdsmap).length > 0 ? mdsmap.fs_name : [],
   );
-  const mounts = await Promise.all(
-    [...names].filter((name) => !busy.includes(name)).map((name) => filesystemMounts(ceph, name)),
-  );
+  const mounts = await Promise.all([...names].filter((name) => !busy.includes(name)).map(mountsOf));
   return { mounts: mounts.flat(), isFailingOver: busy.length > 0 };
 }
 

@@ -14,11 +14,13 @@ import {
   minute,
   recordKey,
 } from "../../../../test/support/dead-node-scene.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { block, unblock } from "../../../ceph/commands/blocklist.ts";
 import { addressesAnnotation } from "../../../csi/observe/client-addresses.ts";
 import { fenceToleration, outOfService } from "../../../csi/observe/out-of-service.ts";
 import { ConfigMap, Node, Pod, type StoredKube } from "../../../kube/index.ts";
+import { makeCephNamespace } from "../../../simceph/sim-cluster.ts";
 import { typedStore } from "../../../simkube/index.ts";
 import { leftOverFences } from "./left-over.ts";
 
@@ -77,6 +79,22 @@ describe("a fence", () => {
     await pass();
 
     expect(state().blocked).toEqual(["192.0.2.4:0/0"]);
+  });
+
+  test.each([
+    [2100, []],
+    [2101, ["192.0.2.4:0/0"]],
+  ])("uses a person's entry that ends when %i begins, and leaves %j", async (year, left) => {
+    const { world, pass, power, state, admin } = await deadNodeScene();
+    await block(admin, "192.0.2.4", Date.UTC(year, 0) - world.clock.now());
+    await power("off");
+    await pass();
+    expect(state()).toEqual(fenced);
+
+    await power("on");
+    await pass();
+
+    expect(state().blocked).toEqual(left);
   });
 
   test("gets no taint while the entries of others leave no room for it", async () => {
@@ -340,6 +358,33 @@ describe("a missing taint on a fenced node that is back", () => {
       expect(state()).toEqual(untainted);
     },
   );
+
+  test.each(["mon", "osd"])("is not set while the node has another cluster's %s", async (type) => {
+    const { world, store, pass, power, state } = await fencedScene("cut-off");
+    await power("on");
+    await world.kube.mergePatch(Node, { name: "node4" }, { spec: { taints: null } });
+    const key = { namespace: "second", name: "second" };
+    makeCephNamespace(store, key.namespace);
+    await world.kube.create(CephCluster, {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephCluster",
+      metadata: key,
+      spec: { ...(await world.cluster()).spec, dataDirHostPath: "/var/lib/second" },
+    });
+    store.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { ...key, labels: { ceph_daemon_type: type, ceph_daemon_id: "0" } },
+      spec: { nodeName: "node4", containers: [{ name: type, image: "ceph" }] },
+    });
+
+    expect(await pass()).toContain("the CephCluster in namespace second may need its mon or OSDs");
+    expect(state()).toEqual({ ...fenced, taints: [] });
+
+    await world.kube.delete(Pod, key, { gracePeriodSeconds: 0 });
+    await pass();
+    expect(state()).toEqual(fenced);
+  });
 
   test("is not set while PGs are inactive, which its OSD may be about to mend", async () => {
     const { world, pass, state, removeTaint } = await backScene();

@@ -29,7 +29,7 @@ import {
   explainWait,
   type TaintWait,
 } from "./explain.ts";
-import { neededDaemons } from "./needed-daemons.ts";
+import { neededDaemons, otherClustersOn } from "./needed-daemons.ts";
 import { fencesIn, liveNode, observeStorage, osdsWithout } from "./observe.ts";
 import { type Fence, forgetFence, readRecord, writeFence } from "./record.ts";
 import { usesOf } from "./volumes.ts";
@@ -147,6 +147,9 @@ export async function enforce(
   // The blocklist alone protects the data, so the taint is not worth an outage of the cluster.
   const daemons = isBack ? await neededDaemons(world, act.ceph, node) : [];
   if (daemons.length > 0) return waitFor(explainWait(fence, { type: "needed", daemons }));
+  const namespaces = isBack ? await otherClustersOn(world, act, node) : [];
+  if (namespaces.length > 0)
+    return waitFor(explainWait(fence, { type: "otherDaemons", namespaces }));
   await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)]);
   return {
     ...standing,

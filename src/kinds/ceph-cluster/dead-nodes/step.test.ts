@@ -407,6 +407,46 @@ describe("a node with an OSD and only CephFS", () => {
   });
 });
 
+describe("a node with RBD and CephFS", () => {
+  /** node4 has lost its power, and the MDS still has its session from `ip`. */
+  async function sceneOfBoth(ip: string) {
+    const made = await deadNodeScene();
+    await made.world.kube.create(CephFilesystem, exampleFilesystem);
+    await made.world.settle();
+    const files = { name: "files", node: "node4", filesystem: "myfs", ip };
+    runApplication(made.world.sim, made.store, files);
+    await made.world.clock.advance(minute);
+    await made.power("off");
+    return made;
+  }
+
+  test("is fenced without waiting for the end of its session", async () => {
+    const { pass, state } = await sceneOfBoth("192.0.2.4");
+
+    await pass();
+
+    expect(state()).toEqual(fenced);
+  });
+
+  test("is left alone if its session has an address that would stay unblocked", async () => {
+    const { pass, state } = await sceneOfBoth("198.51.100.4");
+
+    expect(await pass()).toContain("Ceph's client at 198.51.100.4 may be on it");
+    expect(state()).toEqual(free);
+  });
+
+  test.each(["csi mount ls", "fs dump"])("is fenced although %s fails", async (failing) => {
+    const { world, pass, state } = await sceneOfBoth("192.0.2.4");
+    world.ceph.intercept(({ prefix }) => {
+      if (prefix === failing) throw new CephError("timedOut", prefix, "no answer");
+    });
+
+    await pass();
+
+    expect(state()).toEqual(fenced);
+  });
+});
+
 test("the status says in advance for which nodes the addresses are unknown", async () => {
   const { store, pass } = await deadNodeScene();
   expect(await pass()).not.toContain("addresses");

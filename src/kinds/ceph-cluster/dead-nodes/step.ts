@@ -1,4 +1,5 @@
 import { unlessKubeError } from "../../../api/if-installed.ts";
+import { driverDefaults } from "../../../csi/configure/mount-options.ts";
 import { driversIn } from "../../../csi/observe/drivers.ts";
 import {
   hasOwnTaint,
@@ -114,8 +115,10 @@ export async function fenceDeadNodes(
 
 /** What would keep applications from leaving the next node that dies. Reads only the cache. */
 async function remarksInAdvance(world: World, act: Act): Promise<string[]> {
-  const drivers = (await act.hasCsi()) ? await driversIn(act.kube, world.operatorNamespace) : [];
-  const evicted = evictedPlugins(drivers ?? []);
+  const namespace = world.operatorNamespace;
+  const drivers = (await act.hasCsi()) ? ((await driversIn(act.kube, namespace)) ?? []) : [];
+  const defaults = drivers.length === 0 ? {} : await driverDefaults(act.kube, namespace);
+  const evicted = evictedPlugins(drivers, defaults);
   return [
     ...obstaclesToFences(world).map(explainObstacle),
     ...(evicted.length === 0 ? [] : [explainEvictedPlugins(evicted)]),

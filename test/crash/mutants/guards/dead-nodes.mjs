@@ -4,6 +4,7 @@ const folder = "src/kinds/ceph-cluster/dead-nodes";
 const [pure, whole, standing] = ["decide", "step", "standing"].map(
   (name) => `${folder}/${name}.test.ts`,
 );
+const status = "src/cli/status/problems/fences.test.ts";
 
 /**
  * Each row: name, what is wrong, the text to find, its replacement, and a part of the name of the
@@ -196,8 +197,8 @@ export const mutants = [
     [
       "trusts-unchecked-range",
       "podCIDRs count that no Pod of the node confirms",
-      " && !isRangeUnchecked",
-      "",
+      "if (isRangeUnchecked)",
+      "if (false)",
       "no Pod confirms",
     ],
     [
@@ -245,6 +246,13 @@ export const mutants = [
   ]),
   ...inFile("evidence.ts", pure, [
     [
+      "takes-router-for-peer",
+      "a client behind the node's router counts as a mirror",
+      "...addresses.sharedBy(node),",
+      "",
+      "which a peer uses",
+    ],
+    [
       "trusts-readers",
       "a read-only image answers for the CephFS clients",
       " && !isReadOnly(volume)",
@@ -291,9 +299,16 @@ export const mutants = [
     [
       "forgets-router",
       "a node behind a router is fenced once its sessions have expired",
-      " && !mayUseRouter(node)",
-      "",
+      "listed.length === 0 && mayUseRouter(node)",
+      "false",
       "no session is left",
+    ],
+    [
+      "trusts-empty-list",
+      "the empty annotation rules out the node's router",
+      "listed.length === 0 && mayUseRouter(node)",
+      "!isDeclared(node) && mayUseRouter(node)",
+      "list is empty",
     ],
   ]),
   ...inFile("entries.ts", standing, [
@@ -434,6 +449,13 @@ export const mutants = [
   ]),
   ...inFile("observe.ts", whole, [
     [
+      "skips-mds-beside-image",
+      "the address of a CephFS client beside an image stays unblocked",
+      "await askMdssBriefly(ceph, lost)",
+      "{ mounts: undefined, isFailingOver: false }",
+      "would stay unblocked",
+    ],
+    [
       "skips-mds",
       "no MDS is asked although none takes over",
       "takingOver(mdsmap).length > 0",
@@ -446,6 +468,33 @@ export const mutants = [
       "(epochs[index] ?? -1)",
       "(epochs[index] ?? needed)",
       "does not answer",
+    ],
+  ]),
+  ...inFile("../../../cli/status/problems/ceph.ts", status, [
+    [
+      "advises-recovery",
+      "the status offers a recovery although a reboot restores the quorum",
+      "isMonFenced(seen) ? undefined : recover",
+      "recover",
+      "no quorum",
+    ],
+  ]),
+  ...inFile("../../../daemons/diagnosis/node-trouble.ts", status, [
+    [
+      "hides-own-taint",
+      "the user is told to tolerate the operator's taint",
+      "if (!isTaintedUntilBoot(node))",
+      "if (node)",
+      "daemons that do not run",
+    ],
+  ]),
+  ...inFile("../../../cli/status/applications/node-causes.ts", status, [
+    [
+      "advises-lifting",
+      "the user is told to lift the operator's fence",
+      "if (needsReboot(seen, node)) return undefined;",
+      "",
+      "nobody is told",
     ],
   ]),
   ...inFile("decide-standing.ts", standing, [
@@ -502,6 +551,13 @@ export const mutants = [
     ],
   ]),
   ...inFile("standing.ts", standing, [
+    [
+      "ends-other-quorum",
+      "the taint evicts the daemons of another CephCluster",
+      "if (namespaces.length > 0)",
+      "if (false)",
+      "has another cluster",
+    ],
     [
       "goes-on-without-room",
       "a fence without room for its entries goes on",

@@ -35,6 +35,7 @@ test("of an application's Pod it has the status, but neither the spec nor a word
   await setStatus(Pod, pod, {
     conditions: [{ type: "Ready", status: "False" }],
     containerStatuses: [{ name: "main", ...crashing(1, { message: "error: private words" }) }],
+    ephemeralContainerStatuses: [{ name: "debug", ...crashing(1, { message: "private words" }) }],
   });
   await tell(pod, "BackOff", "Back-off restarting failed container");
   setLog(/db-0/, undefined, ["error: private words"]);

@@ -16,6 +16,8 @@ function statusOnly(object: KubeObject): KubeObject {
     delete state?.terminated?.message;
     delete lastState?.terminated?.message;
   }
+  // the containers of `kubectl debug` have such messages too
+  if (status !== undefined) Reflect.deleteProperty(status, "ephemeralContainerStatuses");
   const kept = ["namespace", "name", "uid", "creationTimestamp", "deletionTimestamp", "finalizers"];
   const entries = Object.entries(metadata).filter(([key]) => kept.includes(key));
   return { apiVersion, kind, metadata: Object.fromEntries(entries), status } as KubeObject;

@@ -165,6 +165,11 @@ export const catalog = {
         "Mons have run for 5 minutes, and their logs show that they do not reach each other, or that requests do not reach them.",
       remedy: "Check the firewalls, the Pod network and the MTU.",
     },
+    MonsUnstable: {
+      meaning:
+        "Mons get no answer from others that keep restarting or failing their probes. A probe uses no network, so the cause is in those mons or their nodes.",
+      remedy: "Read their logs, and check their use of the CPU, and their disks.",
+    },
     MonHangs: {
       meaning: "A mon has not noticed that the quorum goes on without it.",
       remedy: "Check its use of the CPU, and its disk.",
@@ -205,7 +210,7 @@ export const catalog = {
       meaning:
         "Kubernetes reports the Pod of a daemon as ready, but Ceph counts the daemon as down, or does not know it. This is progress only while the daemon has just started, or while its node may be lost. After that it is a fault, and the problem says what the command has ruled out.",
       remedy:
-        "Check the firewalls, the MTU and the clocks between its node and the others, and read its log.",
+        "Check that its Pod has an address of `network.ipFamily`. Then check the firewalls, the MTU and the clocks between its node and the others, and read its log.",
     },
     RankNotActive: {
       meaning:

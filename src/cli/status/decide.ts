@@ -1,6 +1,7 @@
 import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
-import type { Advice } from "../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
+import { labelled } from "../../daemons/lookups.ts";
 import { type KubeObject, keyOf, namespaceOf } from "../../kube/index.ts";
 import { concernsSubject, type SubjectStatus, subjectStatus } from "./applications/links.ts";
 import { type Logs, withEvidence } from "./evidence.ts";
@@ -45,6 +46,8 @@ export interface Status extends Figures {
   readonly subject: SubjectStatus | undefined;
   /** The worst first. */
   readonly problems: readonly ToldProblem[];
+  /** What may fail without any sign that this command sees, and where a user finds out. */
+  readonly notChecked: readonly Step[];
 }
 
 type NotReady = Readonly<Record<"kind" | "namespace" | "name" | "reason" | "message", string>>;
@@ -171,7 +174,17 @@ export function decide(seen: Examined, access: Omit<Target, "namespace"> = {}): 
     objects: { total: states.length, notReady },
     subject: subjectStatus(seen),
     problems,
+    notChecked: stepsOf(uncheckedIn(seen), target),
   });
+}
+
+/** The command sends no request to an RGW, which may be ready and still answer with errors. */
+function uncheckedIn({ deployments, applications }: Observed): Advice[] {
+  const app = "rook-ceph-rgw";
+  const hasRgws = labelled(deployments, "app", app).length > 0;
+  if (!hasRgws || applications.subject !== undefined) return [];
+  const log = command`kubectl logs -l app=${app} --tail=50`;
+  return [advise("S3 requests; if they fail, read the log of the RGWs", log)];
 }
 
 /** The one place in which what other programs and users wrote loses its secrets. */

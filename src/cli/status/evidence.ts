@@ -31,11 +31,17 @@ function distinct(lines: readonly string[]): string[] {
  *
  * 1. The last errors that name one of the problem's objects.
  * 2. Without such errors, the last ones that are not about the request for another volume.
- * 3. Without any error, the first and the last line of a run that has ended.
+ * 3. Without any error, the first and the last line of a run that has ended, unless the problem
+ *    has the error with which it has ended.
  *
  * A run that has completed has survived its errors, so its last lines count too.
  */
-function excerptOf(container: Container, log: readonly string[], involved: Involved): string[] {
+function excerptOf(
+  problem: Problem,
+  container: Container,
+  log: readonly string[],
+  involved: Involved,
+): string[] {
   const { names = [], isApplication = false } = involved;
   const errors = errorsIn(log);
   const naming = errors.filter((line) => names.some((name) => line.includes(name)));
@@ -44,6 +50,8 @@ function excerptOf(container: Container, log: readonly string[], involved: Invol
   const end = endOfRun(container);
   if (end?.exitCode === 0) return distinct([...last.slice(-1), ...plainLinesIn(log).slice(-2)]);
   if (last.length > 0 || (end === undefined && !isApplication)) return last;
+  const isEndTold = errorsIn(end?.message?.split("\n") ?? []).some((line) => isTold(problem, line));
+  if (isEndTold && !isApplication) return [];
   const plain = plainLinesIn(log);
   return distinct([...plain.slice(0, 1), ...plain.slice(-1)]);
 }
@@ -93,7 +101,7 @@ export function withEvidence(problem: Problem, involved: Involved, logs: Logs): 
     // without the right to read logs, the Pod's status may still have the last lines
     const lastLines = end?.exitCode === 0 ? undefined : end?.message?.split("\n");
     const lines = log.length > 0 ? log : (lastLines ?? []);
-    const excerpt = excerptOf(container, lines, involved);
+    const excerpt = excerptOf(problem, container, lines, involved);
     const news = excerpt.filter((line) => !isTold(problem, line));
     const isQuiet = end === undefined && log.length > 0 && errorsIn(log).length === 0;
     return { container, news, isRunning: end === undefined, isQuiet };

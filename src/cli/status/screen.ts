@@ -104,7 +104,11 @@ export function renderStatus(raw: Status, given: Page): string {
   const blocks = layouts.find((each) => fits(each)) ?? [...(layouts.at(-1) ?? []), headline];
   const pointer = row("Manual", "docs/reference/problems.md explains each code", page);
   const hasProblems = status.state !== "healthy";
-  const all = hasProblems && fits([...blocks, pointer]) ? [...blocks, pointer] : blocks;
+  const footers = [...renderNotChecked(status, page), ...(hasProblems ? [pointer] : [])];
+  const all = footers.reduce(
+    (above, footer) => (fits([...above, footer]) ? [...above, footer] : above),
+    blocks,
+  );
   return `${all.join("\n\n").replaceAll(glue, " ")}\n`;
 }
 
@@ -165,6 +169,17 @@ function withProblems(
     blocks.push(block);
   }
   return blocks;
+}
+
+/** The limits of an all-clear. Beside a fault, they would only distract. */
+function renderNotChecked({ state, notChecked }: Status, { paint, width }: Page): string[] {
+  if (state !== "healthy" && state !== "warning") return [];
+  return notChecked.map(({ text, commands }) =>
+    [
+      wrap(`Not checked: ${text}:`, width),
+      ...commands.map((command) => `  ${paint("cyan", command)}`),
+    ].join("\n"),
+  );
 }
 
 function renderLinks(links: readonly Link[], { paint, width }: Page): string {

@@ -6,13 +6,15 @@ import { withoutSecrets } from "../../daemons/diagnosis/secret-shapes.ts";
  */
 const longestRead = 2000;
 const longestScrubbed = 10_000;
+/** Characters that `shorten` keeps by default. */
+export const longestShown = 400;
 
 /**
  * A text without its secrets and, if it is long, without its middle: the beginning of an error has
  * the step, and its end the cause. The secrets go first, because a part of a key no longer looks
  * like one. So cut what others wrote only with this function.
  */
-export function shorten(whole: string, most = 400): string {
+export function shorten(whole: string, most = longestShown): string {
   const beginning =
     whole.length <= longestScrubbed
       ? whole

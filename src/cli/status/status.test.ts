@@ -319,6 +319,9 @@ Daemons   mon 3/3, mgr 2/2, osd 3/3, rgw 1/1
 Objects   4 of 4 Ready
 Drivers   none
 Operator  Jackdaw 1.2.3, running
+
+Not checked: S3 requests; if they fail, read the log of the RGWs:
+  kubectl -n rook-ceph logs -l app=rook-ceph-rgw --tail=50
 "
 `);
     expect([exitCodeOf(status), kube.writes()]).toEqual([0, []]);

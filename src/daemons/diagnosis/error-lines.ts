@@ -34,6 +34,13 @@ const changing: readonly (readonly [number: RegExp, instead: string])[] = [
   [/(?<=:\d{1,5})\/\d{5,}\b/g, ""],
 ];
 
+/** Whether a daemon of Ceph has logged this line at its level for errors. */
+export const hasErrorLevel = (line: string): boolean => logPrefix.exec(line)?.[1] === "-1";
+
+/** A line of any level without Ceph's prefix; none for a line of the cluster log or of bash. */
+export const wordsOfLine = (line: string): string[] =>
+  remark.test(line) ? [] : [line.replace(logPrefix, "")];
+
 /**
  * The lines of a termination message that may be errors: a log's lines of other levels are left
  * out, and so are keys and numbers that differ each time.

@@ -291,11 +291,14 @@ export function lastWords(message: string | undefined): string | undefined {
   );
 }
 
+/** The lines of a log that may be errors, without those that only accompany one. */
+export function exactLines(log: string): string[] {
+  return errorLines(log).filter((line) => !vague.test(line));
+}
+
 /** The lines of a log that report an error by themselves. */
 export function tellingLines(log: string): string[] {
-  return errorLines(log).filter(
-    (line) => !vague.test(line) && (telling.test(line) || remedyFor(line) !== undefined),
-  );
+  return exactLines(log).filter((line) => telling.test(line) || remedyFor(line) !== undefined);
 }
 
 /** The remedy for a container's last words; undefined for an unknown error. */

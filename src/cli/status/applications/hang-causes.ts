@@ -5,6 +5,7 @@ import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
+import { firstKernelWith } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { Pod } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
 import { podsOf } from "../observe/csi.ts";
@@ -53,7 +54,7 @@ function modeObstacle({ cluster }: Observed, wait: Wait): Obstacle | undefined {
   const [field, mode] = encryption?.enabled
     ? ["encryption", "secure"]
     : ["requireMsgr2", "prefer-crc"];
-  const words = `network.connections.${field} of the CephCluster needs Linux 5.11, and ms_mode=${mode} in csi.cephfs.kernelMountOptions`;
+  const words = `network.connections.${field} of the CephCluster needs Linux ${firstKernelWith.msgr2}, and ms_mode=${mode} in csi.cephfs.kernelMountOptions`;
   return {
     because: `the cluster requires msgr2, and ${mounts} without ms_mode`,
     help: [advise(words)],

@@ -5,15 +5,17 @@ import { filesystemIn, isServed } from "../../../ceph/commands/fs.ts";
 import { hasFlag } from "../../../ceph/commands/pool.ts";
 import { typeOf } from "../../../csi/observe/volumes.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
 import { lookupBy, named } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
 import type { PersistentVolumeClaim } from "../../../kube/index.ts";
 import { healthFaults } from "../../../reconcile/health/faults.ts";
-import { sayObjects } from "../../../text.ts";
+import { plural, sayObjects } from "../../../text.ts";
 import { podsOf, workloadOf } from "../observe/csi.ts";
+import { errorsIn } from "../observe/logs.ts";
 import type { Observed } from "../observe.ts";
 import { helpToWait, type Problem } from "../problem.ts";
-import { readPart, shorten } from "../shorten.ts";
+import { longestShown, readPart, shorten } from "../shorten.ts";
 import { type Topic, topicOfFault } from "../topics.ts";
 import { type Cause, nodeNameOf, parametersOf, pluginOn, topicOf } from "./cause.ts";
 import {
@@ -288,8 +290,7 @@ function problemOf(
       ),
     ),
   ].sort();
-  const symptom =
-    names.length === 1 ? `${noun} ${names[0]} ${one}` : `${noun}s ${sayObjects(names)} ${several}`;
+  const symptom = `${plural(names.length, noun)} ${sayObjects(names)} ${plural(names.length, one, several)}`;
   const [node, ...others] = new Set(waits.flatMap((wait) => nodeNameOf(wait) ?? []));
   const nodes = others.length === 0 ? `node ${node}` : `node ${node} (also ${sayObjects(others)})`;
   const stopsApplication = ["create", "mount", "use"].includes(stage) && !isDoubtful;
@@ -316,9 +317,24 @@ export function formatError(error: string): string {
     .replace(/All attempts fail:.*#\d+: /s, "")
     .replace(/rpc error: code = \w+ desc = /, "")
     // mount.ceph says this at every mount, also at one that works
-    .replace(/unable to get monitor info from DNS SRV.{0,200}?_ceph-mon\._tcp/s, "")
-    .replaceAll(/\s+/g, " ");
-  return shorten(text);
+    .replace(/unable to get monitor info from DNS SRV.{0,200}?_ceph-mon\._tcp/s, "");
+  const inOneLine = (lines: string) => lines.replaceAll(/\s+/g, " ");
+  const fits = inOneLine(text).length <= longestShown;
+  return shorten(inOneLine(fits ? text : withOnlyErrors(text)));
+}
+
+/**
+ * Of a program's output, the first line, the last line and the errors between them, which a cut in
+ * the middle would lose. Output without such errors stays whole.
+ */
+function withOnlyErrors(output: string): string {
+  // a secret may span lines
+  const lines = withoutSecrets(output).trim().split("\n");
+  const isError = (line: string) => errorsIn([line]).length > 0;
+  if (!lines.slice(1, -1).some(isError)) return output;
+  const isKept = lines.map((line, at) => at === 0 || at === lines.length - 1 || isError(line));
+  const gapAt = (at: number) => (isKept[at - 1] ? ["…"] : []);
+  return lines.flatMap((line, at) => (isKept[at] ? [line] : gapAt(at))).join("\n");
 }
 
 /**

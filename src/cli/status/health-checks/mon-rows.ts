@@ -1,4 +1,5 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { firstKernelWith } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { type Named, type Row, seeWhyDown, setOption, toMute } from "./row.ts";
 
 /**
@@ -243,8 +244,7 @@ export const monRows: readonly Row[] = [
       "AUTH_INSECURE_KEYS_CREATABLE",
     ],
     severity: "warning",
-    meaning:
-      "clients may have keys of the insecure type aes, the only one that kernels before Linux 7.0 know",
+    meaning: `clients may have keys of the insecure type aes, the only one that kernels before Linux ${firstKernelWith.aes256k} know`,
     remedy: (named) => [
       advise(`if all clients know aes256k, rotate their keys; see ${keysPage(named)}`),
       toMute,

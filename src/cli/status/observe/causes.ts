@@ -14,7 +14,12 @@ import { Job, jobEnd, Pod, type Stored } from "../../../kube/index.ts";
 import type { ManagedObject } from "../../../reconcile/kind-definition.ts";
 import { type Look, read } from "../look.ts";
 import { patienceMs } from "../problem.ts";
-import { rooksComplaints, rooksEntries, rooksLastingError } from "../rook/operator-log.ts";
+import {
+  rooksComplaints,
+  rooksEntries,
+  rooksLastingError,
+  rooksLastMentions,
+} from "../rook/operator-log.ts";
 import { isWellUnderRook } from "../rook/status.ts";
 import { logOf, shown, withLastWords } from "./logs.ts";
 
@@ -34,6 +39,8 @@ export interface Causes {
   readonly rooksErrors: ReadonlyMap<string, string>;
   /** What the log of Rook's operator last says about objects without such an event. */
   readonly complaints: ReadonlyMap<string, string>;
+  /** The last entry of any level in that log about each of them. */
+  readonly mentions: ReadonlyMap<string, string>;
   /** An error that only Rook's log has. */
   readonly lastingError: string | undefined;
   /** The commands that renew the expired certificates of stores. */
@@ -109,6 +116,7 @@ export async function observeCauses(
     rooksErrors,
     renewals,
     complaints,
+    mentions: rooksLastMentions(entries, unexplained),
     lastingError,
     hung: late && { pod: late.metadata.name, lastLine },
   };

@@ -1,7 +1,7 @@
 // What only logs say. They are read only when something is wrong, and their text is only shown.
 
-import { errorLines } from "../../../daemons/diagnosis/error-lines.ts";
-import { lastWords, tellingLines } from "../../../daemons/diagnosis/last-words.ts";
+import { errorLines, hasErrorLevel, wordsOfLine } from "../../../daemons/diagnosis/error-lines.ts";
+import { exactLines, lastWords, tellingLines } from "../../../daemons/diagnosis/last-words.ts";
 import { isKubeError, namespaceOf, type Pod, type Stored } from "../../../kube/index.ts";
 import { type Look, read } from "../look.ts";
 import type { Container } from "../problem.ts";
@@ -132,28 +132,40 @@ const bare = (line: string) =>
 
 /** The lines of a log that report an error, by their level or by their words. */
 export function errorsIn(lines: readonly string[]): string[] {
-  return withoutTraces(lines).flatMap((line) => {
-    const level = levelOf(line) ?? "";
-    if (/[ID]/.test(level)) return [];
-    const isError =
-      ["C", "E", "F", "W"].includes(level) || crash.test(line) || line.startsWith("Caught signal");
-    return isError ? errorLines(bare(line)) : tellingLines(bare(line));
-  });
+  return withoutTraces(lines).flatMap((line) =>
+    hasErrorLevel(line) ? exactLines(bare(line)) : certainErrorIn(line),
+  );
 }
 
-/** The lines of a log that are neither traces nor for debugging. */
+/**
+ * The error in a line, if it has one. Ceph's level alone is not enough here, because daemons that
+ * are well use it too.
+ */
+function certainErrorIn(line: string): string[] {
+  const level = levelOf(line) ?? "";
+  if (/[ID]/.test(level)) return [];
+  const isError =
+    ["C", "E", "F", "W"].includes(level) || crash.test(line) || line.startsWith("Caught signal");
+  return isError ? errorLines(bare(line)) : tellingLines(bare(line));
+}
+
+/**
+ * The lines of a log that are neither traces nor for debugging. Those of Ceph's cluster log are
+ * left out too, because they may have the arguments of any command.
+ */
 export const plainLinesIn = (lines: readonly string[]): string[] =>
   withoutTraces(lines)
     .filter((line) => levelOf(line) !== "D" && line.trim() !== "")
-    .map(bare);
+    .map(bare)
+    .flatMap(wordsOfLine);
 
 /** The lines before a program's end that may say why it has ended. */
 function endOf(lines: readonly string[]): string {
   const told = withoutTraces(lines).filter((line) => !/[ID]/.test(levelOf(line) ?? ""));
   const last = told.slice(-30);
   // a program that refuses a flag prints its whole usage after the error
-  const hasError = errorsIn(last).length > 0;
-  const earlier = hasError ? [] : errorsIn(told).slice(-1);
+  const hasError = last.flatMap(certainErrorIn).length > 0;
+  const earlier = hasError ? [] : told.flatMap(certainErrorIn).slice(-1);
   // a wrapped error of Go has its cause at the end
   const short = (line: string) => shown(line).replace(/^.{120,}?: (?=.{60,200}$)/, "… ");
   const ending = last.map((line) => (levelOf(line) === undefined ? bare(line) : short(line)));

@@ -10,6 +10,7 @@ import type { Pod, Stored } from "../../../kube/index.ts";
 import { sayObjects } from "../../../text.ts";
 import { nodeNameOf, topicOf } from "../applications/cause.ts";
 import { pathOf } from "../applications/waits.ts";
+import { mainContainerOf } from "../involved.ts";
 import { podsOf, type Role, workloadOf } from "../observe/csi.ts";
 import { ownFields } from "../observe/operator.ts";
 import type { Observed } from "../observe.ts";
@@ -100,17 +101,23 @@ function absenceProblems(seen: Observed, driver: string): Problem[] {
     podsOf(csi, driver, "provisioner").length + podsOf(csi, driver, "plugin").length > 0;
   const runsElsewhere = nodes.length === 0 || nodes.some((node) => hasRegistered(node, driver));
   if (named(csi.drivers, driver).length === 0 || hasPods || runsElsewhere) return [];
-  const help = [
-    advise(
-      "check that ceph-csi-operator runs",
-      command`kubectl -n ${namespace} get deployments,daemonsets`,
-    ),
-  ];
+  const operator = csi.operatorPods.find(isReady);
+  const help =
+    operator === undefined
+      ? advise(
+          "check that ceph-csi-operator runs",
+          command`kubectl -n ${namespace} get deployments,daemonsets`,
+        )
+      : advise(
+          "ceph-csi-operator should create them, and is ready; read its log",
+          command`kubectl -n ${operator.metadata.namespace} logs ${operator.metadata.name} --tail=50`,
+        );
   return [
     {
       ...common,
       summary: `CSI driver ${driver} has no Pods`,
-      help,
+      involves: { containers: mainContainerOf(operator) },
+      help: [help],
       claims: claimsOfDriver(seen, driver),
       follows: ["csiOperator", `driver ${driver}`],
     },

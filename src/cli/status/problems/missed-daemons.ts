@@ -1,14 +1,15 @@
 // Daemons whose Pods are ready, and that do not serve according to Ceph's maps.
 
+import { isIPv6 } from "node:net";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import { type MdsMap, takingOver } from "../../../ceph/commands/fs.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { parseStamp } from "../../../ceph/stamp.ts";
-import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { labelled, named as withName } from "../../../daemons/lookups.ts";
 import { boundTo, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
 import { apps, osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
-import type { Deployment } from "../../../kube/index.ts";
+import type { Deployment, Pod } from "../../../kube/index.ts";
 import { counted, sayAre, sayObjects } from "../../../text.ts";
 import { helpRank } from "../health-checks/cephfs-rows.ts";
 import { type Mentioned, nameOf } from "../health-checks/mentions.ts";
@@ -179,6 +180,26 @@ function judgeAbsence(
 }
 
 /**
+ * The remedy for a daemon whose Pod has no address of the family on which daemons listen. A Pod's
+ * status has all its addresses only on the Pod network.
+ */
+function helpWithFamily({ cluster }: Observed, pod: Pod): Advice[] {
+  const { ipFamily, dualStack, provider } = cluster?.spec.network ?? {};
+  if (dualStack || provider === "multus" || pod.spec?.hostNetwork) return [];
+  const wanted = ipFamily || "IPv4";
+  const familyOf = (address: string) => (isIPv6(address) ? "IPv6" : "IPv4");
+  const addresses = (pod.status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []);
+  const [first] = addresses;
+  if (first === undefined || addresses.some((each) => familyOf(each) === wanted)) return [];
+  const actual = familyOf(first);
+  return [
+    advise(
+      `network.ipFamily of the CephCluster is ${wanted}, but Pod ${pod.metadata.name} has only ${first}. If the mons use ${actual} too, set that field to ${actual}; otherwise let the Pod network assign ${wanted}`,
+    ),
+  ];
+}
+
+/**
  * Ceph notices a lost node before Kubernetes does. If it lasts, the daemons run, and cannot reach
  * the others.
  */
@@ -220,12 +241,14 @@ export function lostInCeph(
   // without the maps, only the counts show that a daemon is missing
   const lasts = daemons.length === 0 ? seen.now - since >= lostMs : ruledOut !== undefined;
   const reason = verdicts.find((each) => "reasonToWait" in each)?.reasonToWait ?? mayBeLost;
-  const pod = daemons.flatMap((daemon) => podOf(around, daemon)?.metadata.name ?? [])[0];
+  const pods = daemons.flatMap((daemon) => podOf(around, daemon) ?? []);
+  const [ofFamily] = pods.flatMap((pod) => helpWithFamily(seen, pod));
+  const ofPath = advise(
+    "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost. Then read a log",
+    command`kubectl logs ${pods[0]?.metadata.name}`,
+  );
   const help = lasts
-    ? advise(
-        "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost. Then read a log",
-        command`kubectl logs ${pod}`,
-      )
+    ? (ofFamily ?? ofPath)
     : advise(`${reason}; to follow it`, command`jackdaw status --watch`);
   return [
     {

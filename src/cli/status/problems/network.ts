@@ -6,11 +6,15 @@ import { isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { addressArgument, clusterIpOf, isMonDeployment } from "../../../daemons/known-mons.ts";
 import { labelled } from "../../../daemons/lookups.ts";
+import { timeOf } from "../../../daemons/pod/pods.ts";
 import { apps } from "../../../kinds/ceph-cluster/for-commands.ts";
+import type { Pod, Stored } from "../../../kube/index.ts";
 import { plural, sayAre, sayObjects } from "../../../text.ts";
+import { lastTimeOf } from "../applications/waits.ts";
 import { quoteCode } from "../catalog.ts";
 import { helpWithClocks } from "../health-checks/mon-rows.ts";
-import type { CephAnswer } from "../observe/ask-ceph.ts";
+import { mainContainerOf } from "../involved.ts";
+import { type CephAnswer, isMissed } from "../observe/ask-ceph.ts";
 import { errorOf, joiningMs } from "../observe/network.ts";
 import { isRook, operatorLog } from "../observe/operator.ts";
 import { isUnready, type Observed } from "../observe.ts";
@@ -18,6 +22,7 @@ import type { Problem } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, readRookStatus } from "../rook/status.ts";
 import { shorten } from "../shorten.ts";
+import { fewestRepeats, timesOf } from "./workloads.ts";
 
 const meshProxies: readonly string[] = ["istio-proxy", "linkerd-proxy"];
 const hasNewQuorum = (ceph: CephAnswer) =>
@@ -27,9 +32,14 @@ const awaitsMons = (cluster: Observed["cluster"]) =>
   /Configuring Ceph Mons|to reach quorum/.test(readRookStatus(cluster).message);
 /** Ceph warns from 0.05 s on, but a mon's lease lasts 5 s. */
 const harmfulSkewSeconds = 2;
+/** Milliseconds for which a mon's restart or failed probe explains why others get no answer. */
+const unstableMs = 600_000;
 
 type Verdict = Pick<Problem, "code" | "summary" | "help"> & Partial<Problem>;
 
+const helpIfHanging: Readonly<Advice> = advise(
+  "if it uses a whole CPU, set LimitNOFILE of the container runtime to 1048576; otherwise check its disk",
+);
 const checkPath =
   "check the firewalls (ports 3300 and 6789, and the CNI plugin's own), the Pod network with kube-proxy, and the MTU";
 
@@ -136,15 +146,10 @@ function ofStates(seen: Observed): Verdict | undefined {
     if (names.length > 0) return { code: "MonsCutOff", summary, help: [advise(help)] };
   }
   if (ceph.type === "answered") {
-    const help = [
-      advise(
-        "if it uses a whole CPU, set LimitNOFILE of the container runtime to 1048576; otherwise check its disk",
-      ),
-    ];
     return {
       code: "MonHangs",
       summary: `${first.name} hangs: it has not noticed that the quorum goes on without it`,
-      help,
+      help: [helpIfHanging],
     };
   }
   // if only this command fails, the cause may be its own way into the Pod
@@ -160,6 +165,47 @@ function ofStates(seen: Observed): Verdict | undefined {
   const summary =
     "The mons log that they have a quorum, but the network does not carry requests to their addresses";
   return { code: "MonsCutOff", summary, help: [advise(checkPath)] };
+}
+
+/** How a mon has lately failed within its own Pod; undefined if it has not. */
+function ownFailureOf({ now, restarting, workloads }: Observed, pod: Stored<Pod>) {
+  const { uid } = pod.metadata;
+  const probe = workloads.events.find(
+    (event) =>
+      event.involvedObject.uid === uid &&
+      event.reason === "Unhealthy" &&
+      timesOf(event) >= fewestRepeats &&
+      now - lastTimeOf(event) < unstableMs,
+  );
+  if (probe !== undefined) return `keeps failing its probe: ${shorten(probe.message ?? "")}`;
+  const ended = restarting.find(({ metadata }) => metadata.uid === uid)?.status
+    ?.containerStatuses?.[0]?.lastState?.terminated;
+  const hasJustEnded = now - (timeOf(ended?.finishedAt) ?? 0) < unstableMs;
+  return hasJustEnded ? `has restarted at ${ended?.finishedAt}` : undefined;
+}
+
+/** A mon's probe uses no network. So mons that fail it, or restart, are silent by themselves. */
+function ofUnstableMons(seen: Observed): Verdict | undefined {
+  const unstable = labelled(seen.workloads.pods, "app", apps.mon).flatMap((pod) => {
+    const id = pod.metadata.labels?.["ceph_daemon_id"] ?? "";
+    const failure = isMissed(seen.ceph, undefined, "mon", id) && ownFailureOf(seen, pod);
+    return failure ? [{ pod, name: `mon ${id} on ${pod.spec?.nodeName}`, failure }] : [];
+  });
+  if (unstable.length === 0) return undefined;
+  const names = unstable.map(({ name }) => name);
+  return {
+    code: "MonsUnstable",
+    summary: `${sayAre(names)} unstable, so the other mons get no answer`,
+    evidence: unstable.map(({ name, failure }) => `${name} ${failure}`),
+    involves: { containers: unstable.flatMap(({ pod }) => mainContainerOf(pod)) },
+    help: [helpIfHanging],
+  };
+}
+
+/** The states of the mons blame the network only if no mon fails by itself. */
+function ofMons(seen: Observed): Verdict | undefined {
+  const verdict = ofStates(seen);
+  return verdict?.code === "MonsCutOff" ? (ofUnstableMons(seen) ?? verdict) : verdict;
 }
 
 /** This command asks from within a mon's Pod, so it may get the answers that the operator lacks. */
@@ -206,7 +252,7 @@ export function networkProblems(seen: Observed, isOperatorDown: boolean): Proble
   const isExplained =
     labelled(seen.deployments, "app", apps.mon).some(isUnready) || seen.network.hasKnownError;
   const found =
-    (isExplained ? undefined : (ofServices(seen) ?? ofClocks(seen) ?? ofStates(seen))) ??
+    (isExplained ? undefined : (ofServices(seen) ?? ofClocks(seen) ?? ofMons(seen))) ??
     (isOperatorDown ? undefined : ofOperator(seen));
   const fallback = advise("see", command`kubectl logs -l app=${apps.mon}`);
   return found === undefined

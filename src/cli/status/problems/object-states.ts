@@ -139,6 +139,11 @@ function readStatus(seen: Observed, { object }: Managed): Reading {
     reading.reason === "ReconcileFailed" &&
     reading.message !== "" &&
     complaint?.includes("failed to reconcile");
+  const mention = seen.causes.mentions.get(object.metadata.uid);
+  if (complaint === undefined && mention !== undefined && reading.isProgressing) {
+    const parts = [reading.message, `Rook last logs about it: ${mention}`];
+    return { ...reading, message: parts.filter(Boolean).join("; ") };
+  }
   if (complaint === undefined || isCopy) return reading;
   const own = reading === unseen || reading.message === "" ? "" : `${reading.message}; `;
   return { ...reading, message: `${own}Rook's log has: ${complaint}` };

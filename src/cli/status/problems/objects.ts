@@ -4,7 +4,9 @@ import type { CephObjectStore } from "../../../api/ceph-object-store/ceph-object
 import { ObjectBucketClaim } from "../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { advise } from "../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
+import { appOf } from "../../../daemons/labels.ts";
 import { sayHazard } from "../../../hazards/find-hazards.ts";
+import { apps } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { explainFault, formatFault } from "../../../reconcile/health/explain.ts";
 import { healthReasons } from "../../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../../reconcile/health/spare-daemons.ts";
@@ -103,10 +105,13 @@ export function objectProblems(
         follows: ["operator"],
       })),
     };
+  // a failed pass is an effect, unless it is the reason why OSDs are missing
+  const isCause = ({ code, explains = [] }: Problem) =>
+    !(code in ofEffect) || explains.includes("devices");
   return {
-    causes: all.filter(({ code }) => !(code in ofEffect)),
+    causes: all.filter(isCause),
     effects: [
-      ...all.filter(({ code }) => code in ofEffect),
+      ...all.filter((problem) => !isCause(problem)),
       ...sideProblems(seen, states),
       ...mirroringProblems(seen, states),
     ],
@@ -146,7 +151,10 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
     : "not Ready";
   // in a larger cluster, a device that is not used takes nothing away
   const hasFewOsds = seen.ceph.type === "answered" && seen.ceph.health.status.osdmap.num_osds < 3;
-  const lacksOsds = hasFewOsds && remedy.severity === "fault" && aboutDevices.includes(reason);
+  const failing = ("involves" in remedy && remedy.involves?.containers) || [];
+  const isAboutDevices =
+    aboutDevices.includes(reason) || failing.some(({ pod }) => appOf(pod) === apps.prepare);
+  const lacksOsds = hasFewOsds && remedy.severity === "fault" && isAboutDevices;
   const isBringUp = remedy.severity === "progress" && createsFirstOsds(seen, first);
   const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   const evidence = quotedCauses(message);
@@ -179,7 +187,7 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
       ],
       follows: [
         "recovery",
-        ...(ofEffect[reason] ?? []),
+        ...(lacksOsds ? [] : (ofEffect[reason] ?? [])),
         ...own,
         ...(zone ? [`zone ${zone}` as const] : []),
         ...(reason === "NotEnoughDomains" ||

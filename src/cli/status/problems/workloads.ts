@@ -37,7 +37,11 @@ const grace = { failingMs: 120_000, silentMs: 600_000 } as const;
  * them.
  */
 const rememberedMs = 86_400_000;
-const fewestRepeats = 3;
+/** From this count on, a warning or a restart is no accident. */
+export const fewestRepeats = 3;
+
+/** How often an event has occurred. */
+export const timesOf = ({ count, series }: Event): number => series?.count ?? count ?? 1;
 
 const describe = ({ kind, metadata }: KubeObject) =>
   advise(
@@ -266,7 +270,6 @@ function eventProblems(
   { workloads, objects, now }: Observed,
   pods: readonly Stored<Pod>[],
 ): Problem[] {
-  const timesOf = ({ count, series }: Event) => series?.count ?? count ?? 1;
   const ready = new Map(pods.filter(isReady).map((pod) => [pod.metadata.uid, readySince(pod)]));
   const awaited = workloads.pods
     .filter(({ spec }) => !spec?.nodeName)

@@ -75,6 +75,24 @@ export function rooksComplaints(
   );
 }
 
+/**
+ * By UID, the last entry of any level that names each object. A CephCluster gets none, because most
+ * entries are about it.
+ */
+export function rooksLastMentions(
+  entries: readonly string[],
+  objects: readonly Stored<KubeObject>[],
+): Map<string, string> {
+  return new Map(
+    objects
+      .filter(({ kind }) => kind !== "CephCluster")
+      .flatMap((object) => {
+        const found = entries.findLast((entry) => isAbout(entry, object));
+        return found === undefined ? [] : [[object.metadata.uid, shown(found).trim()]];
+      }),
+  );
+}
+
 /** Errors whose truth an object's status or event tells, also after they have ended. */
 const ofStatus =
   /failed to reconcile (Ceph\w+ )?"|error syncing|failed to get ceph (status|daemons)/;

@@ -63,7 +63,7 @@ function commandLine(
   const named: string[] = [];
   const listed: string[] = [];
   for (const [name, value] of Object.entries({ format: "json", ...given })) {
-    if (Array.isArray(value)) listed.push(...value);
+    if (Array.isArray(value)) listed.push(...Array.from(value, String));
     else if (value !== undefined) named.push(`--${name}=${value}`);
   }
   const connection = [

@@ -97,7 +97,11 @@ async function withCephOfFiles(
   const identity = await identityInFiles(conf, keyring);
   if (!isSingleProgram && canLoadRados()) {
     const connector = createRadosConnector({ clock: systemClock, log: silentLogger });
-    return use(connector.connect(identity)).finally(() => connector.close());
+    try {
+      return await use(connector.connect(identity));
+    } finally {
+      await connector.close();
+    }
   }
   const files = { conf, keyring, user: identity.user };
   try {

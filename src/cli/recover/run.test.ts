@@ -3,10 +3,7 @@ import { commands } from "../commands.ts";
 import { readFlags } from "../read-flags.ts";
 import { readRecoveryFlags } from "./run.ts";
 
-const read = (...words: string[]) =>
-  readRecoveryFlags(
-    readFlags(commands.recover, words).flags as Parameters<typeof readRecoveryFlags>[0],
-  );
+const read = (...words: string[]) => readRecoveryFlags(readFlags(commands.recover, words).flags);
 
 test("the flags for file systems can be repeated", () => {
   const flags = read("--first-pool=a=x", "--first-pool=b=y", "--fs-id=a=12", "--one-rank=b");

@@ -49,10 +49,11 @@ async function consumer() {
     if (kind !== undefined) await kube.create(kind, object);
   }
   await clock.advance(15_000);
-  await world.reconcile({ namespace, name: namespace });
+  const passOnce = () => world.reconcile({ namespace, name: namespace });
+  await passOnce();
   const look = async () =>
     decideChecked(await observe({ kube, connector: ceph, clock, namespace }));
-  return { ...world, look };
+  return { ...world, passOnce, look };
 }
 
 test("the status of an external cluster finds its operator in another namespace", async () => {
@@ -76,11 +77,11 @@ test("it asks for no Driver in a namespace where none would work", async () => {
 });
 
 test("it calls an old health old, but not that of an operator that keeps looking", async () => {
-  const { kube, clock, reconcile, look } = await consumer();
+  const { kube, clock, look, passOnce } = await consumer();
   const codes = async () => (await look()).problems.map(({ code }) => code);
   for (let minutes = 0; minutes < 20; minutes += 2) {
     await clock.advance(120_000);
-    await reconcile({ namespace, name: namespace });
+    await passOnce();
   }
   expect(await codes()).not.toContain("HealthOutdated");
 
@@ -91,9 +92,9 @@ test("it calls an old health old, but not that of an operator that keeps looking
 });
 
 test("it offers Ceph's commands for the provider, because there is no mon's Pod", async () => {
-  const { kube, ceph, reconcile, look } = await consumer();
+  const { kube, ceph, look, passOnce } = await consumer();
   await ceph.admin().command({ prefix: "osd set", key: "norecover" });
-  await reconcile({ namespace, name: namespace });
+  await passOnce();
   const status = await look();
 
   expect(commandsOf(status)).toContain("ceph health detail");

@@ -44,7 +44,7 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
         kind: Lease.kind,
         metadata: { namespace: "kube-node-lease", name },
         spec: { renewTime: renewTime.replace("Z", "000Z") },
-      } as Lease);
+      });
     return scene;
   }
 

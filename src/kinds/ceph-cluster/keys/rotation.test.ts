@@ -294,7 +294,7 @@ test("after an update, the status names each owner of old keys until none is lef
     /1 key of other users \(client.backup\) [^;]* locks out every client that has the old one/,
   );
   expect(said).toMatch(
-    /2 keys of external consumers \(client.csi-rbd-node-east, client.healthchecker-east\) [^;]* do not rotate them/,
+    /2 keys of external consumers \(client.csi-rbd-node-east and client.healthchecker-east\) [^;]* do not rotate them/,
   );
   expect(said).toContain("allowedCiphers omits aes, but the mons still accept it");
   expect([typeOf(world, "client.bootstrap-osd"), allowed(world)]).toEqual([

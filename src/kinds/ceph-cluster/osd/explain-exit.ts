@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { visible } from "../../../ceph/quote.ts";
-import { advise, type Command, command } from "../../../daemons/diagnosis/advice.ts";
+import { advise, type Command, command, type Help } from "../../../daemons/diagnosis/advice.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
 import {
   type AnswerCodes,
@@ -56,6 +57,20 @@ export const requestCommand = (goal: "replace" | "remove", osd: number | string)
 const replaceIt = (first: string, osd: string) => [
   advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd)),
 ];
+
+/**
+ * The help without its offers to remove or replace this OSD. Each such offer in this file is the
+ * last clause of its step, so the remedy before it stays.
+ */
+export function withoutRemoval(help: Help, osd: number): Help {
+  if (typeof help === "string") return help;
+  const requests = [requestCommand("remove", osd), requestCommand("replace", osd)];
+  const isRequest = (offered: Command): boolean =>
+    requests.some((request) => isDeepStrictEqual(request, offered));
+  return help.map((step) =>
+    step.commands?.some(isRequest) === true ? advise(step.text.replace(/; [^;]*$/, "")) : step,
+  );
+}
 
 type Answer = ScriptAnswer<typeof osdCodes>;
 

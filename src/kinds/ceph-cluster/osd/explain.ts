@@ -1,7 +1,12 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { sayCommand } from "../../../daemons/diagnosis/advice.ts";
-import { sayShortly, sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
+import {
+  sayShortly,
+  sayTrouble,
+  sayTroubles,
+  type Trouble,
+} from "../../../daemons/diagnosis/trouble.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { sayHold, sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
@@ -17,7 +22,12 @@ import { whyNotStop } from "../storage/why-not-stop.ts";
 import type { MisplacedHost, OverweightOsd } from "./crush/misplaced.ts";
 import type { Preparation } from "./devices/prepare.ts";
 import { countDevices, sayNone, sayTooLarge, sayUnfulfilled } from "./explain-devices.ts";
-import { explainOsdExit, isLabelUnreadable, requestCommand } from "./explain-exit.ts";
+import {
+  explainOsdExit,
+  isLabelUnreadable,
+  requestCommand,
+  withoutRemoval,
+} from "./explain-exit.ts";
 import { isNodeGone } from "./is-node-gone.ts";
 import { sayKey } from "./keys/say-key.ts";
 import type { Sighting } from "./moved-disks.ts";
@@ -170,7 +180,7 @@ function sayDown({ world, wanted, running, dump, keys, sightings }: OsdFindings)
     const key = keys.get(osd.id);
     const withKey = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
     const sighting = sightings.find((each) => each.osd.id === osd.id && each.foundOn.length > 0);
-    const told = withKey && sighting ? { ...withKey, help: helpWithSighting(sighting) } : withKey;
+    const told = withKey && sighting ? withSighting(withKey, sighting) : withKey;
     return told === undefined
       ? []
       : [{ id: osd.id, object: `osd.${osd.id} on ${osd.hostname}`, trouble: told }];
@@ -182,7 +192,18 @@ function sayDown({ world, wanted, running, dump, keys, sightings }: OsdFindings)
   return { told, sentences: [...sentences, ...sayTroubles(troubled, world.now)] };
 }
 
-/** What to do about an OSD that another node has shown. It offers no removal: the disk exists. */
+/**
+ * The trouble of an OSD that another node has shown. It offers no removal: the disk exists. If the
+ * OSD's own node shows the disk too, the disk has not moved, so the original remedy applies.
+ */
+export function withSighting(trouble: Trouble, sighting: Sighting): Trouble {
+  const help = sighting.isOnOwnNode
+    ? withoutRemoval(trouble.help, sighting.osd.id)
+    : helpWithSighting(sighting);
+  return { ...trouble, help };
+}
+
+/** What to do about an OSD whose disk may have left its node. */
 function helpWithSighting({ osd, foundOn, movesTo }: Sighting): string {
   if (movesTo !== undefined) return `its disk is on ${movesTo} now, and the OSD starts there`;
   const place = `its disk was found on ${sayObjects(foundOn)}`;

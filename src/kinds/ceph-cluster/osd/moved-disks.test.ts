@@ -1,10 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { sayHelp } from "../../../daemons/diagnosis/advice.ts";
+import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { Deployment, Node } from "../../../kube/index.ts";
 import { disksAnnotation, powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
 import type { Findings } from "./devices/findings.ts";
+import { withSighting } from "./explain.ts";
+import { explainOsdExit } from "./explain-exit.ts";
 import { type DatedAnswer, judgeSighting } from "./moved-disks.ts";
 
 describe("an OSD that another node shows", () => {
@@ -43,6 +47,29 @@ describe("an OSD that another node shows", () => {
       outdated,
     });
   });
+
+  function helpAfterExit(message: string, own: DatedAnswer): string {
+    const crash: Trouble = {
+      what: "is crash-looping",
+      since: undefined,
+      help: "see its log",
+      exit: { how: "exit code 1", message },
+    };
+    const sighting = judgeSighting(osd, { ...evidence, own });
+    return sayHelp(withSighting(explainOsdExit(crash), sighting).help);
+  }
+
+  test.each<[string, string]>([
+    ["an assertion failed", "see its log"],
+    ["diskMissing node=own osd=2 uuid=abcdef-1 device=", "reattach the disk"],
+    ["passphraseLost osd=2 place=Vault", "restore it"],
+  ])("keeps its remedy, without a removal, if its own node shows it too: %s", (message, help) => {
+    expect(helpAfterExit(message, answer("own", shown))).toBe(help);
+  });
+
+  test("names the other node if its own showed it only before it went down", () => {
+    expect(helpAfterExit("", answer("own", shown, false))).toContain("its disk was found on new");
+  });
 });
 
 describe.each<[string, CephClusterSpec["storage"]]>([
@@ -73,7 +100,7 @@ describe.each<[string, CephClusterSpec["storage"]]>([
     (await world.conditionOf(CephCluster, "rook-ceph", "Progressing"))?.message;
 
   /** Powers node2 and node3 off, and returns the OSD of node3. */
-  async function start(): Promise<PlacedOsd> {
+  async function start(more: CephClusterSpec["storage"] = {}): Promise<PlacedOsd> {
     const placement = {
       nodeAffinity: {
         requiredDuringSchedulingIgnoredDuringExecution: {
@@ -88,7 +115,7 @@ describe.each<[string, CephClusterSpec["storage"]]>([
       },
     };
     const spec = {
-      storage,
+      storage: { ...storage, ...more },
       mon: { count: 1 },
       mgr: { count: 1 },
       placement: { mon: placement, mgr: placement },
@@ -109,6 +136,24 @@ describe.each<[string, CephClusterSpec["storage"]]>([
     await powerOn("node3", "sdb#two");
     await wait(4);
 
+    expect([await nodeOf(osd), areUp()]).toEqual(["node2", [true, true, true]]);
+  }, 120_000);
+
+  test("takes an OSD with its own CRUSH root to the new host, within that root", async () => {
+    const ofNode3 = { name: "node3", config: { crushRoot: "fast" } };
+    const nodes = [{ name: "node1" }, { name: "node2" }, ofNode3];
+    const osd = await start({ useAllNodes: false, nodes });
+    expect(osd.crushLocation).toBe("root=fast host=node3--fast");
+
+    await powerOn("node2", "sdb#three");
+    await powerOn("node3", "sdb#two");
+    await wait(4);
+
+    expect((await placed()).map(({ crushLocation }) => crushLocation).toSorted()).toEqual([
+      "root=default host=node1",
+      "root=default host=node3",
+      "root=fast host=node2--fast",
+    ]);
     expect([await nodeOf(osd), areUp()]).toEqual(["node2", [true, true, true]]);
   }, 120_000);
 

@@ -23,6 +23,8 @@ export interface Sighting {
   readonly osd: PlacedOsd;
   /** The other nodes that have shown the uuid since the OSD went down. */
   readonly foundOn: readonly string[];
+  /** Whether its own node has shown the uuid since then, too. The nodes then share the disk. */
+  readonly isOnOwnNode: boolean;
   /** The node on which the OSD continues; undefined if it stays on its own. */
   readonly movesTo: string | undefined;
   /** The nodes whose answers are too old to decide with. */
@@ -106,6 +108,7 @@ export function judgeSighting(
   return {
     osd,
     foundOn,
+    isOnOwnNode: own?.isCurrent === true && shows(own, osd),
     movesTo: isOnOneOther && hasLeft && isMissedByPod ? foundOn[0] : undefined,
     outdated: isMissedByPod ? old.map(({ hostname }) => hostname) : [],
   };

@@ -103,9 +103,15 @@ export function inOwnRoot(crushLocation: string, root: string): string {
 
 /** Whether a location is a result of `inOwnRoot`. */
 export function hasOwnRoot(crushLocation: string): boolean {
-  if (!crushLocation.includes(rootSuffix(""))) return false;
+  return ownRootOf(crushLocation) !== undefined;
+}
+
+/** The root of a result of `inOwnRoot`; undefined for any other location. */
+export function ownRootOf(crushLocation: string): string | undefined {
+  if (!crushLocation.includes(rootSuffix(""))) return undefined;
   const root = bucketsOf(crushLocation).find(([type]) => type === "root")?.[1];
-  return root !== undefined && hostOfLocation(crushLocation)?.endsWith(rootSuffix(root)) === true;
+  if (root === undefined) return undefined;
+  return hostOfLocation(crushLocation)?.endsWith(rootSuffix(root)) === true ? root : undefined;
 }
 
 /** The bucket that a host below a root of its own has in the usual root. */

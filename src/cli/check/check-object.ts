@@ -138,7 +138,13 @@ async function checkFields(
     .map(({ field }) => field);
   const typed = { spec: {}, ...fieldsOf(without(stored, wronglyTyped)) } as ManagedObject;
   // without a field that has a wrong type, the others may seem to contradict each other
-  const isPartial = question.isPartial || wronglyTyped.some((field) => !open.includes(field));
+  const hasWrongType = wronglyTyped.some((field) => !open.includes(field));
+  // the rules for a whole object read its required fields, also those inside a map or a list
+  const lacksRequired = found.refused.some(
+    ({ field, message }) =>
+      field.startsWith("spec.") && /Required value|must be of type (object|array)/.test(message),
+  );
+  const isPartial = question.isPartial || hasWrongType || lacksRequired;
   const hazards = hazardFindings(written, typed, { ...question, isPartial });
   if (completeness === "partial" || !hasShape)
     return [...unknown, ...invalid, ...memoryFindings(parts), ...hazards];

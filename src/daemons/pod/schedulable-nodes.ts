@@ -77,7 +77,7 @@ function matches(value: string | undefined, { operator, values }: Requirement): 
  * first untolerated one of those.
  */
 export function untoleratedTaint(
-  node: Node,
+  node: Pick<Node, "spec">,
   tolerations: readonly Toleration[],
   effects: readonly string[] = ["NoSchedule", "NoExecute"],
 ): Taint | undefined {

@@ -47,9 +47,9 @@ describe("metrics", () => {
       labels: labelsOf(registry, name),
     }));
     const byName = (a: Described, b: Described): number => a.name.localeCompare(b.name);
-    // the page also has the metrics of object stores, which the runtime does not know
+    // the page also has the metrics of object stores and fences, which the runtime does not know
     const documented = (await fromDocs()).filter(
-      ({ name }) => !name.startsWith("jackdaw_certificate_"),
+      ({ name }) => !/^jackdaw_(certificate|fenced)_/.test(name),
     );
     expect(there.sort(byName)).toEqual(documented.sort(byName));
   });

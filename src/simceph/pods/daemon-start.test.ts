@@ -36,7 +36,8 @@ test.each(["mon", "mgr", "osd", "mds"])(
 
 test.each([
   ["", undefined],
-  ["[global]\n# a comment\nmon lease = 5 ; seconds\n\nfoo = bar", undefined],
+  ["[global]\n# a comment\nmon lease = 5 ; seconds\n\nfoo = bar\n", undefined],
+  ["[global]\nfoo = bar", /parse error: expected .<empty_line>. in line 2/],
   ["[global\nx = 1", /parse error: expected '"\]"' in line 1 at position 8/],
   ["mon_lease 5\n", /parse error: expected '<eoi>' in line 1 at position 1/],
 ])("a daemon exits only if its ceph.conf has a syntax error: %j", (conf, message) => {

@@ -60,12 +60,7 @@ export function obstaclesToFences(world: Pick<World, "nodes" | "pods" | "now">):
  */
 export function evictedPlugins(drivers: readonly Stored<Driver>[], defaults: DriverSpec): string[] {
   const inherited = defaults.nodePlugin?.tolerations ?? [];
-  const fenced: Node = {
-    apiVersion: "v1",
-    kind: "Node",
-    metadata: {},
-    spec: { taints: [taintFor("any")] },
-  };
+  const fenced = { spec: { taints: [taintFor("any")] } };
   return drivers
     .filter(({ metadata }) => ["rbd", "cephfs"].includes(typeOf(metadata.name)))
     .filter(({ spec }) => untoleratedTaint(fenced, spec?.nodePlugin?.tolerations ?? inherited))

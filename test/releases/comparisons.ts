@@ -25,6 +25,23 @@ const otherArguments: Readonly<Record<string, string>> = {
   kubeSchema: '<"PodSpec">',
 };
 
+const serviceAndFaults = ["Sample", "crashtestThen.AnyFaultKind"];
+
+/** The arguments of the types that have a parameter for faults, which earlier releases lack. */
+const argumentsWithFaults: Readonly<Record<string, readonly string[]>> = {
+  CrashTestOptions: serviceAndFaults,
+  Scenario: serviceAndFaults,
+  Workload: serviceAndFaults,
+  TestbedOptions: ["crashtestThen.AnyFault"],
+};
+
+function argumentsOf(name: string, parameters = 0): string {
+  const all = argumentsWithFaults[name] ?? Array(parameters).fill("Sample");
+  return (
+    otherArguments[name] ?? (parameters === 0 ? "" : `<${all.slice(0, parameters).join(", ")}>`)
+  );
+}
+
 /**
  * A program that compiles only if today's package can replace the release whose declarations are in
  * the folder `types`. Each value must fit its former type. Each type must fit both ways, because
@@ -34,9 +51,7 @@ export function comparisonsOf(types: string): string {
   const lines = globSync("*/index.d.ts", { cwd: types }).flatMap((index) => {
     const subpath = dirname(index);
     const compared = exportsOf(join(types, index)).flatMap(({ name, isValue, parameters }) => {
-      const given =
-        otherArguments[name] ??
-        (parameters ? `<${Array(parameters).fill("Sample").join(", ")}>` : "");
+      const given = argumentsOf(name, parameters);
       const then = `${subpath}Then.${name}`;
       const now = `${subpath}Now.${name}`;
       const ofValue = otherArguments[name] ?? "";

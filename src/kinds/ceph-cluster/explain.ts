@@ -17,9 +17,7 @@ export function sayObsolete(fields: readonly string[]): string[] {
 export function sayUnmanaged(unmanaged: ReadonlySet<string>): string[] {
   const daemons = [...unmanaged].sort();
   if (daemons.length === 0) return [];
-  return [
-    `${sayAre(daemons)} not reconciled (label ${doNotReconcileLabel})`,
-  ];
+  return [`${sayAre(daemons)} not reconciled (label ${doNotReconcileLabel})`];
 }
 
 const storages: Readonly<Record<UnsupportedStorage, string>> = {

@@ -1,8 +1,7 @@
-import { sayAre } from "../../../text.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
 import { timeOfDay } from "../../../daemons/pod/pods.ts";
-import { plural, sayObjects } from "../../../text.ts";
+import { plural, sayAre, sayObjects } from "../../../text.ts";
 import type { Closure } from "../pass/closure.ts";
 import { names } from "../pass/names.ts";
 import type { OsdStopRefusal } from "../storage/ask-to-stop-osds.ts";

@@ -62,6 +62,27 @@ export const commands = {
     run: async ({ flags }, io) => (await import("./disks/run.ts")).runDisks(flags, io),
   }),
 
+  capacity: defineCommand({
+    group: "Look at a cluster",
+    summary: "estimate the room left, and what a lost disk would do",
+    details:
+      "It changes nothing. It exits with 0 whatever the estimates say, and with 1 if Ceph does not answer. See docs/capacity.md.",
+    flags: {
+      ...clusterFlags,
+      ...outputFlag,
+      without: {
+        value: "A,B",
+        repeats: true,
+        about: "estimate the loss of these OSDs, nodes or zones together, such as osd.3,node2",
+      },
+    },
+    examples: [
+      ["capacity", "see how much more fits, and whether a disk or a node may fail"],
+      ["capacity --without osd.3", "before you remove an OSD"],
+    ],
+    run: async ({ flags }, io) => (await import("./capacity/run.ts")).runCapacity(flags, io),
+  }),
+
   volumes: defineCommand({
     group: "Look at a cluster",
     summary: "list the claims with their images and subvolumes",

@@ -1,9 +1,11 @@
 import { CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../api/if-installed.ts";
 import type { Ceph, CephConnector, CephIdentity } from "../ceph/ceph.ts";
+import { isCephError } from "../ceph/ceph-error.ts";
 import { createSessionConnector } from "../ceph/exec/session-connector.ts";
 import { shellWord } from "../ceph/quote.ts";
 import {
+  asStored,
   type Clock,
   type ClusterCredentials,
   createHttpKube,
@@ -12,6 +14,7 @@ import {
   type HttpKube,
   type KubeReader,
   loadCredentials,
+  type StoredKube,
   type StoredReader,
   silentLogger,
   systemClock,
@@ -157,6 +160,30 @@ export async function reachCeph(
 ): Promise<Ceph | undefined> {
   const identity = await identityIn(kube, namespace);
   return identity && connector.connect(identity);
+}
+
+/**
+ * Calls `use` with the Ceph cluster that `clusterFlags` select, under either operator.
+ *
+ * @throws SettingsError if there is none, if it is external, or if `use` throws a CephError
+ */
+export function withCeph<T>(
+  flags: Texts<"namespace" | "kubeconfig" | "context">,
+  io: { readonly env: Readonly<Record<string, string | undefined>>; readonly program: string },
+  use: (kube: StoredKube, ceph: Ceph, namespace: string) => Promise<T>,
+): Promise<T> {
+  return withKubernetes(flags, io, async (connection) => {
+    const namespace = await chooseNamespace(connection, flags.namespace);
+    await refuseExternal(connection.kube, namespace);
+    const ceph = await reachCeph(connection, namespace);
+    if (ceph === undefined)
+      throw new SettingsError(
+        `namespace ${namespace} has no Ceph cluster with mons; choose another with -n, or run ${io.program} recover`,
+      );
+    return use(asStored(connection.kube), ceph, namespace).catch((cause: unknown) => {
+      throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
+    });
+  });
 }
 
 /**

@@ -127,6 +127,8 @@ export interface OsdUse {
   /** The data of objects in KiB, and the number of PGs that it stores; 0 while it is down. */
   readonly kb_used_data: number;
   readonly pgs: number;
+  /** The keys and values of objects, in KiB. */
+  readonly kb_used_omap?: number;
 }
 
 /** `osd df`. Requires an active mgr. */

@@ -69,6 +69,22 @@ export async function irregularPgsOn(
   }));
 }
 
+/** A PG with the OSDs that CRUSH and the balancer have chosen for it. */
+export interface MappedPg {
+  readonly pgid: string;
+  /** Empty while the mgr has no report of the PG. */
+  readonly up: readonly number[];
+}
+
+/** All PGs, with about 100 bytes for each. Requires an active mgr. */
+export async function mappedPgs(ceph: Ceph): Promise<readonly MappedPg[]> {
+  const { pg_stats = [] } = await ceph.command<{ readonly pg_stats?: readonly MappedPg[] }>(
+    { prefix: "pg dump", dumpcontents: ["pgs_brief"] },
+    { target: "mgr" },
+  );
+  return pg_stats;
+}
+
 /** A PG from `pg dump_stuck`, only the fields in use. */
 export interface StuckPg {
   /** Starts with the pool's id: `2.1f`. */

@@ -82,6 +82,8 @@ export function hasFlag({ flags_names }: PoolDetail, flag: string): boolean {
   return flags_names.split(",").includes(flag);
 }
 
+export const isErasureCoded = ({ type }: PoolDetail): boolean => type === 3;
+
 export function poolDetails(ceph: Ceph): Promise<readonly PoolDetail[]> {
   return ceph.command({ prefix: "osd pool ls", detail: "detail" });
 }

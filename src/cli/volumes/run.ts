@@ -1,17 +1,13 @@
 import { stringify } from "yaml";
-import type { Ceph } from "../../ceph/ceph.ts";
-import { isCephError } from "../../ceph/ceph-error.ts";
 import {
-  asStored,
   isDnsLabel,
   isDnsSubdomain,
   PersistentVolumeClaim,
   StorageClass,
-  type StoredKube,
   VolumeAttachment,
 } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
-import { chooseNamespace, reachCeph, refuseExternal, withKubernetes } from "../connect.ts";
+import { withCeph } from "../connect.ts";
 import { formatJson, printable } from "../printable.ts";
 import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { confirmationFor, screenOf, wrap } from "../terminal.ts";
@@ -26,25 +22,6 @@ type Lists<Name extends string> = Readonly<Record<Name, readonly string[]>>;
 
 /** The exit code of a command that could not read everything. */
 const incomplete = 2;
-
-function inCluster(
-  where: Where,
-  io: Io,
-  use: (kube: StoredKube, ceph: Ceph, namespace: string) => Promise<number>,
-): Promise<number> {
-  return withKubernetes(where, io, async (connection) => {
-    const namespace = await chooseNamespace(connection, where.namespace);
-    await refuseExternal(connection.kube, namespace);
-    const ceph = await reachCeph(connection, namespace);
-    if (ceph === undefined)
-      throw new SettingsError(
-        `namespace ${namespace} has no Ceph cluster with mons; choose another with -n, or run ${io.program} recover`,
-      );
-    return use(asStored(connection.kube), ceph, namespace).catch((cause: unknown) => {
-      throw isCephError(cause) ? new SettingsError(cause.message, { cause }) : cause;
-    });
-  });
-}
 
 function write(
   stream: Io["stderr"] | Io["stdout"],
@@ -104,7 +81,7 @@ export function readPairs(
 
 /** Runs `jackdaw volumes`; resolves to the exit code. */
 export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<number> {
-  return inCluster(flags, io, async (kube, ceph, namespace) => {
+  return withCeph(flags, io, async (kube, ceph, namespace) => {
     const [inventory, attachments] = await Promise.all([
       observeVolumes(kube, ceph, namespace),
       kube.list(VolumeAttachment),
@@ -129,7 +106,7 @@ export function runRecoverVolumes(
   flags: Where & Lists<"claim" | "class" | "mode" | "access">,
   io: Io,
 ): Promise<number> {
-  return inCluster(flags, io, async (kube, ceph, namespace) => {
+  return withCeph(flags, io, async (kube, ceph, namespace) => {
     const inventory = await observeVolumes(kube, ceph, namespace);
     const [claims, classes] = await Promise.all([
       kube.list(PersistentVolumeClaim),
@@ -182,7 +159,7 @@ export function runRecoverBuckets(
   const invalid = flags.only.find((it) => !isDnsLabel(it) && !isClaimKey(it));
   if (invalid !== undefined)
     throw new SettingsError(`--only is "${invalid}"; write it as NAMESPACE or NAMESPACE/NAME`);
-  return inCluster(flags, io, async (kube, ceph, namespace) => {
+  return withCeph(flags, io, async (kube, ceph, namespace) => {
     const world = await observeBuckets(kube, ceph, namespace);
     const text = "The command cannot read all stores. Run it again when these are Ready:";
     if (world.unread.length > 0) write(io.stderr, io, [{ text, items: world.unread }]);

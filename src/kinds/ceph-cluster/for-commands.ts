@@ -24,6 +24,7 @@ export {
   nodesWithOldKernels,
 } from "./pass/old-kernels.ts";
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
+export { crushName } from "./storage/crush-name.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";
 export { sayUnsupported } from "./version/explain.ts";

@@ -112,6 +112,14 @@ export const osdHandlers: Readonly<SimHandlers> = {
     }));
     return { pg_ready: !isMgrNew(call.state), pg_summary: { num_pg_by_state } };
   },
+  // The simulation chooses no OSDs for single PGs, so each looks like one that has not reported.
+  "pg dump": (call) => {
+    needMgr(call);
+    const pg_stats = call.state.pools.flatMap(({ pool, pg_num }) =>
+      Array.from({ length: pg_num }, (_, pg) => ({ pgid: `${pool}.${pg.toString(16)}`, up: [] })),
+    );
+    return { pg_ready: !isMgrNew(call.state), pg_stats };
+  },
   "pg ls-by-osd": (call) => {
     needMgr(call);
     const { state } = call;

@@ -1,0 +1,304 @@
+// Where CRUSH puts the data of each pool, as shares of the OSDs. A pure model: it follows the steps
+// of the rules with the weights of the OSDs, and does not compute CRUSH's hashes.
+
+import type { CrushBucket, CrushMap, CrushRule, CrushStep } from "../ceph/commands/crush.ts";
+import { isErasureCoded, type PoolDetail } from "../ceph/commands/pool.ts";
+import type { SpaceFacts } from "./observe.ts";
+
+/** An OSD of the CRUSH map. */
+export interface Disk {
+  readonly id: number;
+  /** Its bucket of the type `host`. */
+  readonly host: string | undefined;
+  readonly deviceClass: string | undefined;
+  /** Its weight in CRUSH, times its override. 0 if it is out and has no PGs left. */
+  readonly weight: number;
+  readonly isUp: boolean;
+  readonly isIn: boolean;
+  /** In bytes; 0 if it does not report, as while it is down. */
+  readonly size: number;
+  /** In bytes. `used` includes the OSD's own data, and `data` has only that of pools. */
+  readonly used: number;
+  readonly data: number;
+}
+
+/** A failure domain: a PG has at most one copy or chunk in it. */
+export interface Domain {
+  readonly name: string;
+  /** Those with a weight, and so at least one. */
+  readonly disks: readonly Disk[];
+  readonly weight: number;
+  /** From 0 to 1: the part of the spread's PGs that have a copy here. */
+  readonly share: number;
+}
+
+/**
+ * The failure domains among which the last step of a rule chooses. A plain rule has one spread. A
+ * rule that chooses zones, and then hosts in each of them, has one for each zone.
+ */
+export interface Spread {
+  readonly domainType: string;
+  readonly domains: readonly Domain[];
+  /** The copies or chunks of a PG that belong here. */
+  readonly copies: number;
+  /** From 0 to 1: the part of the PGs that come here at all. */
+  readonly share: number;
+  /** How often CRUSH tries the same domain if the OSD that it has chosen there is out. */
+  readonly leafTries: number;
+  /** Whether an earlier step has chosen more buckets than it needs, which could stand in. */
+  readonly hasSpare: boolean;
+}
+
+/** Pools whose rules and sizes are the same. */
+export interface Layout {
+  readonly pools: readonly PoolDetail[];
+  /** The rule of the first pool. */
+  readonly rule: CrushRule;
+  /** Copies, or data and coding chunks. */
+  readonly size: number;
+  /** What the rule takes: `default`, or `default~ssd` for a device class. */
+  readonly roots: readonly string[];
+  /** The disks with a weight below these roots. */
+  readonly disks: readonly Disk[];
+  /** Undefined if the model cannot follow the rule. */
+  readonly spreads: readonly Spread[] | undefined;
+}
+
+/** All disks and pools of a cluster. */
+export interface Layouts {
+  readonly disks: readonly Disk[];
+  readonly layouts: readonly Layout[];
+  /** The disks below the bucket with this name, of any weight; undefined if there is none. */
+  readonly disksIn: (bucket: string) => readonly Disk[] | undefined;
+}
+
+export const sumOf = <T>(items: readonly T[], amountOf: (item: T) => number): number =>
+  items.reduce((sum, item) => sum + amountOf(item), 0);
+
+/** The item with the highest score, and the first of several; undefined without items. */
+export function highest<T>(items: Iterable<T>, scoreOf: (item: T) => number): T | undefined {
+  let best: { item: T; score: number } | undefined;
+  for (const item of items) {
+    const score = scoreOf(item);
+    if (best === undefined || score > best.score) best = { item, score };
+  }
+  return best?.item;
+}
+
+/** The id of a pool, which Ceph's answers have under two names. */
+export const idOf = ({ pool, pool_id }: PoolDetail): number => Number(pool ?? pool_id);
+
+/** 1 for a replicated pool, and `k` for an erasure coded one; undefined if its profile has none. */
+export function dataChunksOf(
+  { dataChunks }: Pick<SpaceFacts, "dataChunks">,
+  pool: PoolDetail,
+): number | undefined {
+  return isErasureCoded(pool) ? dataChunks.get(pool.erasure_code_profile) : 1;
+}
+
+/** The part of the spread's PGs, from 0 to 1, that have a copy on this disk of the domain. */
+export const shareOf = (spread: Spread, domain: Domain, disk: Disk): number =>
+  (spread.share * domain.share * disk.weight) / domain.weight;
+
+/** Follows the rule of each pool. The time grows with the OSDs, times the different rules. */
+export function layOut(facts: SpaceFacts): Layouts {
+  const { crush, osdMap } = facts;
+  const disks = disksOf(facts);
+  const tree = treeOf(crush, disks);
+  const rules = new Map(crush.rules.map((rule) => [rule.rule_id, rule]));
+  // the operators give each pool a rule of its own, and most of these are equal
+  const alike = Map.groupBy(osdMap.pools, (pool) =>
+    JSON.stringify([rules.get(pool.crush_rule)?.steps, pool.size, isErasureCoded(pool)]),
+  );
+  const layouts = [...alike.values()].flatMap((pools) => {
+    const [first] = pools;
+    const rule = first && rules.get(first.crush_rule);
+    return first === undefined || rule === undefined ? [] : layoutOf(tree, rule, first.size, pools);
+  });
+  const disksIn = (name: string) => {
+    const bucket = tree.named(name);
+    return bucket && tree.disksBelow(bucket.id);
+  };
+  return { disks, layouts, disksIn };
+}
+
+/** Ceph keeps a copy of each bucket for each device class, such as `node1~ssd`. */
+const isShadow = ({ name }: CrushBucket) => name.includes("~");
+
+function disksOf({ crush, osdMap, use }: SpaceFacts): Disk[] {
+  const hosts = new Map<number, string>();
+  for (const bucket of crush.buckets)
+    if (bucket.type_name === "host" && !isShadow(bucket))
+      for (const { id } of bucket.items) hosts.set(id, bucket.name);
+  const classes = new Map(crush.devices.map((device) => [device.id, device.class]));
+  const reports = new Map(use.map((report) => [report.id, report]));
+  return osdMap.osds.map(({ osd: id, up, in: isIn, weight: override }) => {
+    const report = reports.get(id);
+    const isBeingEmptied = isIn === 0 && up === 1 && (report?.pgs ?? 0) > 0;
+    return {
+      id,
+      host: hosts.get(id),
+      deviceClass: classes.get(id),
+      weight: (report?.crush_weight ?? 0) * (isBeingEmptied ? 1 : override),
+      isUp: up === 1,
+      isIn: isIn === 1,
+      size: (report?.kb ?? 0) * 1024,
+      used: (report?.kb_used ?? 0) * 1024,
+      data: ((report?.kb_used_data ?? 0) + (report?.kb_used_omap ?? 0)) * 1024,
+    };
+  });
+}
+
+interface Tree {
+  readonly named: (name: string) => CrushBucket | undefined;
+  readonly nameOf: (id: number) => string;
+  readonly disksBelow: (id: number) => Disk[];
+  /** The ids of the buckets or OSDs of a type, below a bucket. */
+  readonly itemsBelow: (id: number, type: string) => number[];
+  /** What the map calls the type of OSDs. */
+  readonly leafType: string;
+}
+
+function treeOf({ buckets, types }: CrushMap, disks: readonly Disk[]): Tree {
+  const byId = new Map(buckets.map((bucket) => [bucket.id, bucket]));
+  const byName = new Map(buckets.map((bucket) => [bucket.name, bucket]));
+  const disksById = new Map(disks.map((disk) => [disk.id, disk]));
+  const leafType = types.find(({ type_id }) => type_id === 0)?.name ?? "osd";
+  const itemsBelow = (parent: number, type: string): number[] =>
+    (byId.get(parent)?.items ?? []).flatMap(({ id }) => {
+      const typeOfItem = id >= 0 ? leafType : byId.get(id)?.type_name;
+      return typeOfItem === type ? id : itemsBelow(id, type);
+    });
+  return {
+    named: (name) => byName.get(name),
+    nameOf: (id) => byId.get(id)?.name ?? `osd.${id}`,
+    disksBelow: (id) =>
+      (id >= 0 ? [id] : itemsBelow(id, leafType)).flatMap((osd) => disksById.get(osd) ?? []),
+    itemsBelow,
+    leafType,
+  };
+}
+
+/** The steps of a rule from one `take` to its `emit`. */
+interface Descent {
+  readonly root: string;
+  readonly choices: CrushStep[];
+  readonly leafTries: number;
+}
+
+const choosing = /^choose(leaf)?_(firstn|indep)$/;
+/** These only say how long CRUSH searches. */
+const withoutEffect = /^(emit|noop|set_choose_tries|set_chooseleaf_(vary_r|stable))$/;
+
+/** Undefined if the rule has a step that the model does not know, such as `choosemsr`. */
+function descentsOf({ steps }: CrushRule): Descent[] | undefined {
+  const descents: Descent[] = [];
+  let leafTries = 1;
+  for (const step of steps) {
+    if (step.op === "take") descents.push({ root: step.item_name ?? "", choices: [], leafTries });
+    else if (step.op === "set_chooseleaf_tries") leafTries = step.num || 1;
+    else if (choosing.test(step.op)) descents.at(-1)?.choices.push(step);
+    else if (!withoutEffect.test(step.op)) return undefined;
+  }
+  return descents;
+}
+
+function layoutOf(tree: Tree, rule: CrushRule, size: number, pools: PoolDetail[]): Layout {
+  const roots = rule.steps.flatMap(({ op, item_name = "" }) => (op === "take" ? item_name : []));
+  const disks = new Set(
+    roots.flatMap((root) => {
+      const { bucket, disksBelow } = startAt(tree, root);
+      return bucket === undefined ? [] : disksBelow(bucket);
+    }),
+  );
+  return { pools, rule, size, roots, disks: [...disks], spreads: spreadsOf(tree, rule, size) };
+}
+
+/** The bucket that a rule takes, and the disks of its device class that have a weight. */
+function startAt(tree: Tree, root: string) {
+  const [name = root, deviceClass] = root.split("~");
+  const isTaken = (disk: Disk) =>
+    disk.weight > 0 && (deviceClass === undefined || disk.deviceClass === deviceClass);
+  return {
+    bucket: tree.named(name)?.id,
+    disksBelow: (id: number) => tree.disksBelow(id).filter(isTaken),
+  };
+}
+
+function spreadsOf(tree: Tree, rule: CrushRule, size: number): Spread[] | undefined {
+  const endsAtOsds = ({ choices }: Descent) => {
+    const last = choices.at(-1);
+    const isLeaf = ({ op, type }: CrushStep) => op.includes("leaf") || type === tree.leafType;
+    return last !== undefined && choices.find(isLeaf) === last;
+  };
+  const descents = descentsOf(rule);
+  if (descents === undefined || !descents.every(endsAtOsds)) return undefined;
+  const spreads: Spread[][] = [];
+  let left = size;
+  for (const descent of descents) {
+    // a step with 0 chooses as many as the pool has copies, and one with -1 chooses one less
+    const counts = descent.choices.map(({ num = 0 }) => (num > 0 ? num : size + num));
+    const copies = Math.min(left, productOf(counts));
+    if (copies > 0) spreads.push(descend(tree, descent, counts, copies));
+    left -= Math.max(copies, 0);
+  }
+  return left > 0 ? undefined : spreads.flat();
+}
+
+const productOf = (counts: readonly number[]) => counts.reduce((all, each) => all * each, 1);
+
+/** Follows the steps that choose. `counts` says how many buckets each of them may choose. */
+function descend(tree: Tree, descent: Descent, counts: number[], allCopies: number): Spread[] {
+  const { choices, leafTries } = descent;
+  const { bucket: top, disksBelow } = startAt(tree, descent.root);
+  type Visit = Pick<Spread, "copies" | "share" | "hasSpare">;
+  const visit = (bucket: number | undefined, level: number, visited: Visit): Spread[] => {
+    const domainType = choices[level]?.type ?? tree.leafType;
+    const items = (bucket === undefined ? [] : tree.itemsBelow(bucket, domainType))
+      .map((id) => ({ id, disks: disksBelow(id) }))
+      .map((item) => ({ ...item, weight: sumOf(item.disks, ({ weight }) => weight) }))
+      .filter(({ weight }) => weight > 0);
+    const { copies, share } = visited;
+    if (level === choices.length - 1) {
+      const domains = withShares(items, copies).map(({ id, ...domain }) => ({
+        ...domain,
+        name: tree.nameOf(id),
+      }));
+      return [{ ...visited, domainType, domains, leafTries }];
+    }
+    // CRUSH fills one bucket after the other, so the last one may get fewer copies
+    const copiesEach = Math.min(copies, productOf(counts.slice(level + 1)));
+    const needed = Math.ceil(copies / copiesEach);
+    const hasSpare = visited.hasSpare || Math.min(counts[level] ?? 0, items.length) > needed;
+    const filled = copies / (needed * copiesEach);
+    const found = withShares(items, needed).flatMap((item) =>
+      visit(item.id, level + 1, {
+        copies: copiesEach,
+        share: share * item.share * filled,
+        hasSpare,
+      }),
+    );
+    // the copies for a bucket that does not exist have no place
+    const homeless = { ...visited, copies: copiesEach, domainType, domains: [], leafTries };
+    return items.length < needed ? [...found, homeless] : found;
+  };
+  return visit(top, 0, { copies: allCopies, share: 1, hasSpare: false });
+}
+
+/**
+ * Adds the part of the PGs for which each item is among the `chosen` ones. It follows the weight,
+ * but no item gets a PG twice: what a large one cannot take goes to the others.
+ */
+function withShares<T extends { readonly weight: number }>(items: readonly T[], chosen: number) {
+  let weightLeft = sumOf(items, ({ weight }) => weight);
+  let chosenLeft = chosen;
+  return items
+    .toSorted((a, b) => b.weight - a.weight)
+    .map((item) => {
+      const share =
+        items.length <= chosen ? 1 : Math.min(1, (chosenLeft * item.weight) / weightLeft);
+      weightLeft -= item.weight;
+      chosenLeft -= share;
+      return { ...item, share };
+    });
+}

@@ -1,0 +1,299 @@
+// What Ceph does when disks fail and it marks their OSDs out. The rules, for each lost copy:
+//
+// 1. CRUSH tries the copy's own failure domain again, as often as the rule says: for erasure coded
+//    pools five times, so most of their data stays there.
+// 2. Then it chooses by weight among all domains that have no other copy of the PG. With as many
+//    domains as copies, that is only the copy's own domain.
+// 3. Without such a domain, the copy stays missing.
+// 4. An OSD that would pass `backfillfull_ratio` refuses the copy.
+
+import type { OsdUse } from "../ceph/commands/osd.ts";
+import {
+  type Disk,
+  type Domain,
+  dataChunksOf,
+  highest,
+  idOf,
+  type Layout,
+  type Layouts,
+  type Spread,
+  shareOf,
+  sumOf,
+} from "./layout.ts";
+import type { SpaceFacts } from "./observe.ts";
+
+/** The estimate for the loss of some OSDs. */
+export interface Loss {
+  readonly osds: readonly number[];
+  /**
+   * - `restores`: Ceph restores all copies.
+   * - `outOfRoom`: an OSD that must take copies would become too full.
+   * - `copiesMissing`: some copies have no place until the hardware returns.
+   * - `unknown`: the OSDs have data of a pool whose rule the model cannot follow.
+   */
+  readonly outcome: "restores" | "outOfRoom" | "copiesMissing" | "unknown";
+  /**
+   * The fullest OSD of the affected pools afterwards; with `outOfRoom`, the fullest of those that
+   * must take copies. Its `ratio` may exceed 1.
+   */
+  readonly fullest:
+    | { readonly osd: number; readonly host: string | undefined; readonly ratio: number }
+    | undefined;
+  /** Pools in which a PG may keep fewer copies or chunks than `min_size`, and so stop. */
+  readonly stoppedPools: readonly string[];
+  /** Those of them in which a PG may keep no copy at all. */
+  readonly lostPools: readonly string[];
+}
+
+/** Estimates losses in one cluster. OSDs that are down or being emptied count as lost already. */
+export interface LossModel {
+  readonly leaving: readonly Disk[];
+  readonly without: (disks: readonly Disk[]) => Loss;
+  /**
+   * The case that ends worst, with its loss; undefined if none has a disk in use. Running out of
+   * room is worst, then lost pools, stopped pools, missing copies, and the fullest OSD.
+   */
+  readonly worstOf: <Case extends { readonly disks: readonly Disk[] }>(
+    cases: readonly Case[],
+  ) => { readonly worst: Case; readonly loss: Loss } | undefined;
+}
+
+/** One place of a disk in the rules. */
+interface Seat {
+  readonly layout: Layout;
+  readonly spread: Spread;
+  readonly domain: Domain;
+  /** The bytes that the disk holds there. */
+  readonly bytes: number;
+}
+
+interface Model {
+  readonly seats: ReadonlyMap<Disk, readonly Seat[]>;
+  /** The disks that a rule may use which the model cannot follow. */
+  readonly unfollowed: ReadonlySet<Disk>;
+  /** For each spread, the sum of `pullOf` over its domains. */
+  readonly pulls: ReadonlyMap<Spread, number>;
+  readonly backfillRatio: number;
+  readonly dataChunks: SpaceFacts["dataChunks"];
+}
+
+/** How many cases get the whole estimate, which takes time for each OSD of the cluster. */
+const finalists = 16;
+/** In the first round, a case looks only at so many of the fullest disks near it. */
+const watched = 24;
+
+/** The time of each function of the result grows linearly with the OSDs. */
+export function lossModel(facts: SpaceFacts, { disks, layouts }: Layouts): LossModel {
+  const spreads = layouts.flatMap((layout) => layout.spreads ?? []);
+  const model: Model = {
+    seats: seatsOf(facts, layouts),
+    unfollowed: new Set(layouts.flatMap((layout) => (layout.spreads ? [] : layout.disks))),
+    pulls: new Map(spreads.map((it) => [it, sumOf(it.domains, (each) => pullOf(each))])),
+    backfillRatio: facts.osdMap.backfillfull_ratio,
+    dataChunks: facts.dataChunks,
+  };
+  const leaving = disks.filter(({ weight, isUp, isIn }) => weight > 0 && (!isUp || !isIn));
+  const without = (lost: readonly Disk[]) =>
+    estimate(model, lost, leaving, (spread) => spread.domains.flatMap((domain) => domain.disks));
+  const worstOf: LossModel["worstOf"] = (cases) => {
+    const inUse = cases.filter((each) => each.disks.some(({ weight }) => weight > 0));
+    const fullestNear = nearbyFullest();
+    const likely = inUse
+      .map((each) => ({ each, harm: harmOf(estimate(model, each.disks, [], fullestNear)) }))
+      .sort((a, b) => b.harm - a.harm)
+      .slice(0, finalists)
+      .map(({ each }) => ({ worst: each, loss: without(each.disks) }));
+    return highest(likely, ({ loss }) => harmOf(loss));
+  };
+  return { leaving, without, worstOf };
+}
+
+/**
+ * False if the loss of one OSD cannot fill another, whatever the rules are: even the OSD with the
+ * least room could take all data of the largest.
+ */
+export function mayFillAnother(use: readonly OsdUse[], backfillRatio: number): boolean {
+  const reporting = use.filter(({ kb }) => kb > 0);
+  const most = reporting.reduce((kib, { kb_used = 0 }) => Math.max(kib, kb_used), 0);
+  return reporting.some(({ kb, kb_used = 0 }) => kb_used + most > kb * backfillRatio);
+}
+
+function harmOf({ outcome, fullest, stoppedPools, lostPools }: Loss): number {
+  const signs = [
+    outcome === "outOfRoom",
+    outcome === "unknown",
+    lostPools.length > 0,
+    stoppedPools.length > 0,
+    outcome === "copiesMissing",
+  ];
+  const rank = signs.includes(true) ? signs.length - signs.indexOf(true) : 0;
+  const ratio = fullest?.ratio ?? 0;
+  // the second term stays below 1
+  return rank + ratio / (1 + ratio);
+}
+
+/**
+ * Ceph does not say how much of an OSD's data belongs to each pool. So the data is divided as the
+ * pools' sizes and the weights suggest. An OSD that does not report is taken to hold just that.
+ */
+function seatsOf(facts: SpaceFacts, layouts: readonly Layout[]): Map<Disk, Seat[]> {
+  const rawBytes = new Map(facts.pools.map(({ id, stats }) => [id, stats.bytes_used]));
+  const seats = new Map<Disk, Seat[]>();
+  for (const layout of layouts) {
+    // a byte for each PG, so that the data is also divided while all pools report nothing
+    const all = sumOf(layout.pools, (pool) => (rawBytes.get(idOf(pool)) ?? 0) + pool.pg_num);
+    for (const spread of layout.spreads ?? [])
+      for (const domain of spread.domains)
+        for (const disk of domain.disks) {
+          const bytes = (all / layout.size) * shareOf(spread, domain, disk);
+          seats.set(disk, [...(seats.get(disk) ?? []), { layout, spread, domain, bytes }]);
+        }
+  }
+  for (const [disk, expected] of seats) {
+    const scale = disk.size === 0 ? 1 : disk.data / sumOf(expected, ({ bytes }) => bytes);
+    seats.set(
+      disk,
+      expected.map((seat) => ({ ...seat, bytes: seat.bytes * scale })),
+    );
+  }
+  return seats;
+}
+
+/** A domain draws lost copies by its weight, but only those of PGs that have no copy in it yet. */
+const pullOf = ({ weight, share }: Domain, lostWeight = 0) => (weight - lostWeight) * (1 - share);
+
+/** What one domain has lost. */
+interface Hit {
+  disks: number;
+  weight: number;
+  bytes: number;
+  /** Whether the data is gone at once, and not moved from an OSD that still runs. */
+  hasFailed: boolean;
+}
+
+type Hits = ReadonlyMap<Domain, Readonly<Hit>>;
+
+/** The disks of a spread whose fill the estimate looks at. */
+type Watch = (spread: Spread, hits: Hits) => readonly Disk[];
+
+/** Watches the fullest disks of the spread, and of each domain that is hit. */
+function nearbyFullest(): Watch {
+  const known = new Map<Spread | Domain, Disk[]>();
+  const fullestOf = (place: Spread | Domain): Disk[] => {
+    const listed = known.get(place);
+    if (listed !== undefined) return listed;
+    const disks = "disks" in place ? place.disks : place.domains.flatMap((each) => each.disks);
+    const fullest = disks
+      .filter(({ size }) => size > 0)
+      .sort((a, b) => b.used / b.size - a.used / a.size)
+      .slice(0, watched);
+    known.set(place, fullest);
+    return fullest;
+  };
+  return (spread, hits) => [spread, ...hits.keys()].flatMap(fullestOf);
+}
+
+function estimate(
+  model: Model,
+  asked: readonly Disk[],
+  leaving: readonly Disk[],
+  watch: Watch,
+): Loss {
+  const failed = new Set([...asked, ...leaving.filter(({ isUp }) => !isUp)]);
+  const lost = new Set([...asked, ...leaving]);
+  const hitSpreads = hitsOf(model, lost, failed);
+  const gainers = new Map<Spread, Gainer>();
+  const lostCopies = new Map<Layout, number>();
+  const looked = new Set<Disk>();
+  let lacksPlace = false;
+  let isUnknown = [...lost].some((disk) => disk.weight > 0 && model.unfollowed.has(disk));
+  for (const [spread, { layout, hits }] of hitSpreads) {
+    const emptied = [...hits].filter(([domain, hit]) => hit.disks === domain.disks.length);
+    const isShort = spread.domains.length - emptied.length < spread.copies;
+    lacksPlace ||= isShort;
+    isUnknown ||= isShort && spread.hasSpare;
+    const failedDomains = [...hits.values()].filter(({ hasFailed }) => hasFailed).length;
+    const neverPlaced = Math.max(0, spread.copies - spread.domains.length);
+    const copies = Math.min(spread.copies, failedDomains + neverPlaced);
+    lostCopies.set(layout, (lostCopies.get(layout) ?? 0) + copies);
+    gainers.set(spread, gainerOf(model, spread, hits));
+    for (const disk of watch(spread, hits)) if (disk.size > 0 && !lost.has(disk)) looked.add(disk);
+  }
+  const after = [...looked].map((disk) => {
+    const seats = model.seats.get(disk) ?? [];
+    const gain = disk.weight * sumOf(seats, (it) => gainers.get(it.spread)?.(it.domain) ?? 0);
+    return { disk, gain, ratio: (disk.used + gain) / disk.size };
+  });
+  const refusing = after.filter(({ gain, ratio }) => gain >= 1 && ratio > model.backfillRatio);
+  const top = highest(refusing.length > 0 ? refusing : after, ({ ratio }) => ratio);
+  const withRoom = lacksPlace ? "copiesMissing" : "restores";
+  const known = refusing.length > 0 ? "outOfRoom" : withRoom;
+  return {
+    osds: asked.map(({ id }) => id),
+    outcome: isUnknown ? "unknown" : known,
+    fullest:
+      top === undefined || isUnknown
+        ? undefined
+        : { osd: top.disk.id, host: top.disk.host, ratio: top.ratio },
+    ...harmedPools(model, lostCopies),
+  };
+}
+
+function hitsOf({ seats }: Model, lost: ReadonlySet<Disk>, failed: ReadonlySet<Disk>) {
+  const spreads = new Map<Spread, { layout: Layout; hits: Map<Domain, Hit> }>();
+  for (const disk of lost)
+    for (const { layout, spread, domain, bytes } of seats.get(disk) ?? []) {
+      const hits = spreads.get(spread)?.hits ?? new Map<Domain, Hit>();
+      const hit = hits.get(domain) ?? { disks: 0, weight: 0, bytes: 0, hasFailed: false };
+      hit.disks += 1;
+      hit.weight += disk.weight;
+      hit.bytes += bytes;
+      hit.hasFailed ||= failed.has(disk);
+      spreads.set(spread, { layout, hits: hits.set(domain, hit) });
+    }
+  return spreads;
+}
+
+/** The bytes that the disks of a domain gain, for each unit of their weight. */
+type Gainer = (domain: Domain) => number;
+
+function gainerOf({ pulls }: Model, spread: Spread, hits: Hits): Gainer {
+  const spareDomains = spread.domains.length - spread.copies;
+  const lostPull = sumOf([...hits], ([domain, hit]) => pullOf(domain) - pullOf(domain, hit.weight));
+  const pullLeft = (pulls.get(spread) ?? 0) - lostPull;
+  /** Bytes for each unit of pull, from all hits together. */
+  let spilled = 0;
+  const ofHits = new Map<Domain, { kept: number; spilled: number }>();
+  for (const [domain, hit] of hits) {
+    const ownWeight = hit.disks === domain.disks.length ? 0 : domain.weight - hit.weight;
+    // Each PG of this domain leaves `spareDomains` others free, which scales their pull.
+    const scale = spareDomains > 0 ? spareDomains / (spareDomains - 1 + domain.share) : 0;
+    const othersPull = Math.max(0, pullLeft - pullOf(domain, hit.weight));
+    const drawn = ownWeight + scale * othersPull;
+    if (drawn < domain.weight * negligible) continue;
+    const leaves = hit.bytes * (hit.weight / domain.weight) ** (spread.leafTries - 1);
+    const stays = ownWeight === 0 ? 0 : (hit.bytes - leaves) / ownWeight;
+    ofHits.set(domain, { kept: stays + leaves / drawn, spilled: (leaves * scale) / drawn });
+    spilled += (leaves * scale) / drawn;
+  }
+  return (domain) => {
+    const own = ofHits.get(domain);
+    return (own?.kept ?? 0) + (spilled - (own?.spilled ?? 0)) * (1 - domain.share);
+  };
+}
+
+/** Sums of weights keep errors of rounding. */
+const negligible = 1e-9;
+
+function harmedPools(model: Model, lostCopies: ReadonlyMap<Layout, number>) {
+  const stoppedPools: string[] = [];
+  const lostPools: string[] = [];
+  for (const [layout, copies] of lostCopies) {
+    const left = layout.size - copies;
+    for (const pool of layout.pools) {
+      if (left < pool.min_size) stoppedPools.push(pool.pool_name);
+      if (left < (dataChunksOf(model, pool) ?? 1)) lostPools.push(pool.pool_name);
+    }
+  }
+  return { stoppedPools, lostPools };
+}

@@ -1,0 +1,89 @@
+import { expect, test } from "@jest/globals";
+import { GiB, hostsOf, spaceFacts, stepsOf } from "../../../test/support/space-facts.ts";
+import { namespace, statusScene } from "../../../test/support/status-scene.ts";
+import { asStored, type PersistentVolume } from "../../kube/index.ts";
+import { plainScreen } from "../terminal.ts";
+import { decideCapacity } from "./decide.ts";
+import { formatCapacity } from "./explain.ts";
+import { type CapacityWorld, observeCapacity } from "./observe.ts";
+
+const volumeOf = (storage: string, volumeAttributes: Record<string, string>) =>
+  ({ spec: { capacity: { storage }, csi: { volumeAttributes } } }) as unknown as PersistentVolume;
+
+const disks = [
+  ...hostsOf({ node1: [1000, 1000], node2: [1000, 1000] }, 0.375),
+  ...hostsOf({ "node3-lan": [1000, 500] }, 0.5),
+];
+const world: CapacityWorld = {
+  facts: spaceFacts(disks, [
+    { pool_name: "images", stored: 600 },
+    { pool_name: "archive", stored: 300, dataChunks: 2 },
+  ]),
+  filesystems: [],
+  volumes: [
+    volumeOf("1500Gi", { pool: "images" }),
+    volumeOf("400Gi", { pool: "images", dataPool: "archive" }),
+  ],
+  portableNodes: new Map(),
+};
+const screenOf = (seen: CapacityWorld, ...without: string[]) =>
+  formatCapacity(decideCapacity(seen, without), plainScreen);
+
+test("one screen has the room, its limit, the promises, and the worst disk and node", () => {
+  expect(screenOf(world)).toMatchInlineSnapshot();
+});
+
+test("--without takes OSDs and nodes together, and a node's name may have dots", () => {
+  expect(decideCapacity(world, ["node3.lan", "osd.0", "osd.4"])).toMatchObject({
+    without: { osds: [4, 5, 0], stoppedPools: ["images", "archive"], lostPools: ["archive"] },
+  });
+  expect(screenOf(world, "osd.0")).toContain(
+    "Ceph restores all copies, with the fullest OSD at 75 %.",
+  );
+});
+
+test.each([
+  ["osd.9", '--without names "osd.9", but Ceph has no such OSD'],
+  ["3", "name an OSD such as osd.0, or one of node1, node2 and node3-lan"],
+  ["", '--without names "", which is no node'],
+])("--without refuses %j", (name, message) => {
+  expect(() => decideCapacity(world, [name])).toThrow(message);
+});
+
+test("portable OSDs belong to the node on which they run", () => {
+  const facts = spaceFacts(hostsOf({ set0: [100], set1: [100], set2: [100] }, 0.1));
+  const portableNodes = new Map([0, 1, 2].map((id) => [id, id < 2 ? "crowded" : "other"]));
+
+  expect(decideCapacity({ ...world, facts, portableNodes }, []).worstNode).toMatchObject({
+    names: ["crowded"],
+    stoppedPools: ["images"],
+  });
+});
+
+test("the screen says what the command could not follow or read", () => {
+  const steps = stepsOf("default", "choosemsr 3 host");
+  const facts = spaceFacts(disks, [{ pool_name: "images" }, { pool_name: "o\u001bdd", steps }]);
+
+  const screen = screenOf({ ...world, facts, volumes: undefined }).replaceAll(/\s+/g, " ");
+
+  expect(screen).toMatch(/Pool o\S*d has no estimate, because the command cannot follow its CRUSH/);
+  expect(screen).toContain("You may not list PersistentVolumes");
+  expect(screen).not.toContain("\u001b");
+});
+
+test("in a running cluster, the claims of RBD and CephFS count for their pools", async () => {
+  const { world, kube } = await statusScene();
+
+  const seen = await observeCapacity(asStored(kube), world.sim.ceph.admin(namespace), namespace);
+
+  const { groups, worstDisk, worstNode } = decideCapacity(seen, []);
+  const promised = groups.flatMap(({ pools }) =>
+    pools.filter((pool) => pool.promisedBytes === GiB),
+  );
+  expect(promised.map(({ name }) => name).sort()).toEqual([
+    "images",
+    expect.stringMatching(/^myfs/),
+  ]);
+  expect(promised[0]?.roomBytes).toBeCloseTo(0.95 * 16 * GiB, -6);
+  expect([worstDisk?.outcome, worstNode?.outcome]).toEqual(["restores", "copiesMissing"]);
+}, 60_000);

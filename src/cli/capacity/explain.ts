@@ -1,0 +1,207 @@
+// The screen of `jackdaw capacity`.
+
+import { sumOf } from "../../capacity/layout.ts";
+import type { Limit, PoolGroup, UnknownPool } from "../../capacity/room.ts";
+import { counted, plural, sayAre, sayObjects } from "../../text.ts";
+import { printable } from "../printable.ts";
+import { type Screen, saySize, wrap } from "../terminal.ts";
+import type { Capacity, NamedLoss, PromisedGroup, PromisedPool } from "./decide.ts";
+
+/** The whole screen, with a final newline. */
+export function formatCapacity(given: Capacity, screen: Screen): string {
+  const capacity = printable(given);
+  const { groups, ratios, worstDisk, worstNode, without } = capacity;
+  const losses = [
+    { what: "the worst disk, ", loss: worstDisk },
+    { what: "the worst node, ", loss: worstNode },
+    { what: "", loss: without },
+  ].flatMap(({ what, loss }) =>
+    loss ? formatLoss(`Without ${what}${sayObjects(loss.names)}`, loss, ratios, screen) : [],
+  );
+  const blocks = [
+    ...groups.map((group) => formatGroup(group, screen)),
+    ...losses,
+    explainDoubts(capacity)
+      .map((text) => wrap(text, screen.width))
+      .join("\n"),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}
+
+const barWidth = 20;
+type Color = "green" | "yellow" | "red";
+
+/** `ratio` is from 0 to 1; a higher one fills the bar. */
+function barOf(ratio: number, color: Color, { paint }: Screen): string {
+  const filled = Math.min(barWidth, Math.round(ratio * barWidth));
+  return `[${paint(color, "#".repeat(filled))}${".".repeat(barWidth - filled)}]`;
+}
+
+const sayPercent = (ratio: number) => `${Math.round(ratio * 100)} %`;
+
+/** `all disks`, `class ssd`, or `class ssd in root fast`. */
+export function sayDisks({ roots }: Pick<PoolGroup, "roots">): string {
+  if (roots.includes("default")) return "all disks";
+  const parts = roots.map((taken) => {
+    const [root, deviceClass] = taken.split("~");
+    if (deviceClass === undefined) return `root ${root}`;
+    return root === "default" ? `class ${deviceClass}` : `class ${deviceClass} in root ${root}`;
+  });
+  return sayObjects(parts);
+}
+
+function formatGroup(group: PromisedGroup, screen: Screen): string {
+  const { osds, rawBytes, rawUsedBytes, pools } = group;
+  const raw = `${counted(osds, "OSD")}, ${saySize(rawUsedBytes)} of ${saySize(rawBytes)} raw used`;
+  // the pools of a row have nearly the same room, and the first one stands for them
+  const rows = Map.groupBy(pools, (pool) =>
+    /quota/i.test(pool.limit.type) ? pool.name : sayProtection(pool),
+  );
+  return [
+    wrap(`${screen.paint("bold", `Pools on ${sayDisks(group)}`)}: ${raw}`, screen.width),
+    ...[...rows.values()].flatMap((row) => formatPools(row, screen)),
+  ].join("\n");
+}
+
+function sayProtection({ size, dataChunks, failureDomain }: PromisedPool): string {
+  const parts =
+    dataChunks === 1
+      ? `${size} ${plural(size, "copy", "copies")}`
+      : `${dataChunks}+${size - dataChunks} chunks`;
+  return size === 1 ? parts : `${parts} by ${failureDomain}`;
+}
+
+function formatPools(pools: readonly PromisedPool[], screen: Screen): string[] {
+  const [first] = pools;
+  if (first === undefined) return [];
+  const { roomBytes: room, roomUntilWarningBytes: untilWarning, limit } = first;
+  const stored = sumOf(pools, ({ storedBytes }) => storedBytes);
+  const color = room === 0 ? "red" : untilWarning === 0 ? "yellow" : "green";
+  const bar = barOf(room === 0 ? 1 : stored / (stored + room), color, screen);
+  const more = room === 0 ? "no room for more" : `room for about ${saySize(room)} more`;
+  const warning =
+    untilWarning === 0 ? "Ceph warns already." : `Ceph warns after ${saySize(untilWarning)} more.`;
+  const sentences = [
+    explainLimit(limit),
+    ...(untilWarning < room ? [warning] : []),
+    ...explainPromises(pools, room),
+  ];
+  const names = sayObjects(pools.map(({ name }) => name));
+  return [
+    wrap(`${names} (${sayProtection(first)})`, screen.width, "  "),
+    wrap(`${bar} ${saySize(stored)} stored, ${more}`, screen.width, "    "),
+    ...sentences.map((text) => wrap(text, screen.width, "    ")),
+  ];
+}
+
+const sayOsd = (osd: number, host: string | undefined) =>
+  host === undefined ? `osd.${osd}` : `osd.${osd} on ${host}`;
+
+function explainLimit(limit: Limit): string {
+  switch (limit.type) {
+    case "quota":
+      return `The limit is the pool's quota of ${saySize(limit.bytes)}.`;
+    case "objectQuota":
+      return `The limit is the pool's quota of ${counted(limit.objects, "object")}.`;
+    case "smallDomain":
+      return `The limit is the small ${limit.domainType} ${limit.name}, because all data needs each ${limit.domainType}.`;
+    case "largeDomain":
+      return `The limit is the other ${limit.domainType}s: the large ${limit.name} may hold only one copy or chunk of the data.`;
+    case "osd":
+      return `The limit is ${sayOsd(limit.osd, limit.host)}, which fills before the others.`;
+    case "disks":
+      return "The limit is the size of the disks, which fill evenly.";
+    case "tooFewOsds":
+      return "The CRUSH rule finds too few OSDs, so clients cannot write.";
+  }
+}
+
+function explainPromises(pools: readonly PromisedPool[], room: number): string[] {
+  const promised = sumOf(pools, ({ promisedBytes = 0 }) => promisedBytes);
+  if (promised === 0) return [];
+  const toCome = sumOf(pools, (pool) => Math.max(0, (pool.promisedBytes ?? 0) - pool.storedBytes));
+  const verdict =
+    toCome > room ? `which is ${saySize(toCome - room)} more than would fit` : "which would fit";
+  return [`Claims have been promised ${saySize(promised)}, ${verdict}.`];
+}
+
+function formatLoss(
+  title: string,
+  loss: NamedLoss,
+  ratios: Capacity["ratios"],
+  screen: Screen,
+): string {
+  const { outcome, fullest } = loss;
+  const lines = [wrap(screen.paint("bold", title), screen.width)];
+  if (fullest !== undefined) {
+    const { osd, host, ratio } = fullest;
+    const color = outcome === "outOfRoom" ? "red" : ratio > ratios.nearfull ? "yellow" : "green";
+    const label = `${sayOsd(osd, host)} at ${sayPercent(ratio)}`;
+    lines.push(wrap(`${barOf(ratio, color, screen)} ${label}`, screen.width, "    "));
+  }
+  const sentences = [...explainOutcome(loss, ratios), ...explainHarm(loss)];
+  return [...lines, ...sentences.map((text) => wrap(text, screen.width, "    "))].join("\n");
+}
+
+function explainOutcome(
+  { outcome, fullest, lostPools }: NamedLoss,
+  { backfillfull }: Capacity["ratios"],
+): string[] {
+  switch (outcome) {
+    case "restores": {
+      if (fullest === undefined) return ["No pool has data there."];
+      const what = lostPools.length === 0 ? "all copies" : "the data that still has a copy";
+      return [`Ceph restores ${what}, with the fullest OSD at ${sayPercent(fullest.ratio)}.`];
+    }
+    case "outOfRoom":
+      return [
+        `Ceph would run out of room: it stops restoring copies to an OSD at ${sayPercent(backfillfull)}.`,
+        printable("Add a disk beside that OSD, or see docs/get-space-back.md."),
+      ];
+    case "copiesMissing":
+      return ["Copies stay missing until the hardware returns."];
+    case "unknown":
+      return ["The command cannot tell where a CRUSH rule would put the copies."];
+  }
+}
+
+function explainHarm({ outcome, stoppedPools, lostPools }: NamedLoss): string[] {
+  const stopped = stoppedPools.filter((name) => !lostPools.includes(name));
+  const sayPools = (names: readonly string[]) =>
+    `${plural(names.length, "pool")} ${sayObjects(names)}`;
+  if (outcome === "copiesMissing" && stoppedPools.length === 0) return ["Clients go on working."];
+  return [
+    ...(lostPools.length === 0
+      ? []
+      : [`Some data of ${sayPools(lostPools)} may have no copy left.`]),
+    ...(stopped.length === 0 ? [] : [`Clients of ${sayPools(stopped)} may have to wait.`]),
+  ];
+}
+
+function explainUnknown({ name, rule, why }: UnknownPool): string {
+  const reasons = {
+    rule: `the command cannot follow its CRUSH rule ${rule}`,
+    profile: "its erasure code profile does not give k",
+    silent: "none of its OSDs reports its size",
+  };
+  return `Pool ${name} has no estimate, because ${reasons[why]}.`;
+}
+
+const mostUnknown = 5;
+
+function explainDoubts({ groups, unknownPools, leavingOsds }: Capacity): string[] {
+  const doubts = unknownPools.slice(0, mostUnknown).map(explainUnknown);
+  if (unknownPools.length > mostUnknown)
+    doubts.push(`Neither have ${unknownPools.length - mostUnknown} more pools.`);
+  const pools = groups.flatMap((group) => group.pools);
+  if (pools.length + unknownPools.length === 0) doubts.push("The cluster has no pools yet.");
+  if (leavingOsds.length > 0) {
+    const osds = sayAre(leavingOsds.map((id) => `osd.${id}`));
+    doubts.push(`${osds} down or being emptied. Each loss includes that; the room does not.`);
+  }
+  if (pools.some(({ promisedBytes }) => promisedBytes === undefined))
+    doubts.push("You may not list PersistentVolumes, so the promises to claims are unknown.");
+  const isShared = groups.some((group) => group.overlaps || group.pools.length > 1);
+  const shared = isShared ? " Pools on the same disks share their room." : "";
+  return [...doubts, `All figures are estimates.${shared}`];
+}

@@ -48,7 +48,8 @@ await judge.close();
 const numberBy = (by) => verdicts.filter((verdict) => verdict.by.includes(by)).length;
 const row = (what, number) =>
   process.stdout.write(`  ${what.padEnd(40)} ${String(number).padStart(4)}\n`);
-const missed = verdicts.filter(({ by }) => by.length === 0).length;
+const survivors = verdicts.filter(({ by }) => by.length === 0);
+const missed = survivors.length;
 const isWhole = wanted.length === 0 && share === 1 && list === mutants;
 const bare = kindsOfFault.filter((kind) => numberBy(kind) === 0 && !unseen.has(kind));
 const idle = [...unseen.keys()].filter((kind) => numberBy(kind) > 0);
@@ -65,6 +66,9 @@ for (const kind of idle)
   process.stdout.write(
     `\nFAILED  a mutant needs the fault ${kind}, which is listed as one that none needs\n`,
   );
+// a log of CI may be cut to its end, so the survivors stand there again
+for (const { mutant, said } of survivors)
+  process.stdout.write(`\nFAILED  the mutant ${mutant.name} is missed: ${said.slice(0, 160)}\n`);
 const failed = missed + (isWhole ? bare.length : 0) + idle.length;
 process.stdout.write(
   `\n${verdicts.length - missed} passed, ${failed} failed, ${((performance.now() - began) / 1000).toFixed(0)} s\n`,

@@ -1,6 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { expect, test } from "@jest/globals";
 import { transformSync } from "esbuild";
 import { hasPython } from "../../support/has-python.ts";
@@ -60,16 +63,44 @@ async function mutatedTexts(ending: string): Promise<{ name: string; text: strin
   return texts;
 }
 
-test("each mutant leaves code that can be bundled", async () => {
+/** Otherwise esbuild drops an import that only unreachable code uses. */
+const keepingImports = {
+  loader: "ts",
+  tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
+} as const;
+
+/** What the linter says about the names that these programs use and do not define. */
+async function undefinedNames(programs: readonly { name: string; code: string }[]) {
+  const folder = await mkdtemp(join(tmpdir(), "mutants-"));
+  try {
+    const settings = { env: { builtin: true, node: true }, categories: { correctness: "off" } };
+    await writeFile(join(folder, ".oxlintrc.json"), JSON.stringify(settings));
+    for (const [index, { name, code }] of programs.entries())
+      await writeFile(join(folder, `${name}.${index}.mjs`), code);
+    const linter = fileURLToPath(new URL("node_modules/.bin/oxlint", top));
+    const { stdout } = spawnSync(linter, ["--deny", "no-undef", "--format", "unix"], {
+      cwd: folder,
+      encoding: "utf8",
+    });
+    return stdout.split("\n").filter((line) => line.includes("no-undef"));
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+test("each mutant leaves code that can be bundled, and uses no name that is gone", async () => {
   const broken: string[] = [];
+  const programs = [{ name: "sample", code: "renamed();" }];
   for (const { name, text } of await mutatedTexts(".ts"))
     try {
-      transformSync(text, { loader: "ts" });
+      programs.push({ name, code: transformSync(text, keepingImports).code });
     } catch (error) {
       broken.push(`${name}: ${String(error)}`);
     }
+
   expect(broken).toEqual([]);
-});
+  expect(await undefinedNames(programs)).toEqual([expect.stringMatching(/^sample\..*renamed/)]);
+}, 120_000);
 
 const withPython = hasPython ? test : test.skip; // without python3 nothing compiles the scripts
 

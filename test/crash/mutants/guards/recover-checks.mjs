@@ -40,7 +40,7 @@ export const mutants = [
     what: "the recovery replaces a sound quorum whose stores the user has left out",
     ...rules,
     find: "const serving = whole.find",
-    put: "const serving = usable.find",
+    put: "const serving = situation.usable.find",
   },
   {
     name: "recover-blames-store-for-full-disk",

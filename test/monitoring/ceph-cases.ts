@@ -398,6 +398,42 @@ const ofMirrors: AlertCases = {
   },
 };
 
+const claim = { namespace: "shop", persistentvolumeclaim: "db" };
+
+/** A claim of a class with this provisioner. Two nodes report its use, as for a shared volume. */
+function volume(percent: number, provisioner: string): SeriesValues {
+  const ofKubelet = {
+    kubelet_volume_stats_used_bytes: `${percent}x200`,
+    kubelet_volume_stats_capacity_bytes: "100x200",
+  };
+  return {
+    ...withLabels({ ...claim, instance: "node1" }, ofKubelet),
+    ...withLabels({ ...claim, instance: "node2" }, ofKubelet),
+    ...withLabels({ ...claim, storageclass: "block" }, { kube_persistentvolumeclaim_info: one }),
+    ...withLabels({ storageclass: "block", provisioner }, { kube_storageclass_info: one }),
+  };
+}
+
+const casesAbove = (percent: number): AlertCase[] => [
+  {
+    fires: volume(percent + 1, "rook-ceph.rbd.csi.ceph.com"),
+    silent: volume(percent, "rook-ceph.rbd.csi.ceph.com"),
+    labels: claim,
+    value: String(percent + 1),
+  },
+  {
+    fires: volume(99, "cephfs.csi.ceph.com"),
+    silent: volume(99, "rancher.io/local-path"),
+    labels: claim,
+    value: "99",
+  },
+];
+
+const ofVolumes: AlertCases = {
+  PersistentVolumeUsageNearFull: casesAbove(75),
+  PersistentVolumeUsageCritical: casesAbove(85),
+};
+
 /** A case for each alert in manifests/monitoring/ceph-rules.yaml. */
 export const cephCases: AlertCases = {
   ...fromHealthChecks,
@@ -406,4 +442,5 @@ export const cephCases: AlertCases = {
   ...ofScrapes,
   ...ofNodes,
   ...ofMirrors,
+  ...ofVolumes,
 };

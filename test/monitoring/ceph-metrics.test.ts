@@ -15,6 +15,17 @@ const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) =>
 );
 const ofTargets = ["cluster", "namespace", "job", "pod", "instance"];
 
+/**
+ * The metrics of kubelets and of kube-state-metrics that alerts use. No recorded scrape has them;
+ * test/e2e/csi/space.test.ts asks a kubelet for the first two.
+ */
+const volumeMetrics = `
+kubelet_volume_stats_used_bytes{namespace="shop",persistentvolumeclaim="db"} 0
+kubelet_volume_stats_capacity_bytes{namespace="shop",persistentvolumeclaim="db"} 0
+kube_persistentvolumeclaim_info{namespace="shop",persistentvolumeclaim="db",storageclass="block"} 1
+kube_storageclass_info{storageclass="block",provisioner="rbd.csi.ceph.com"} 1
+`;
+
 test("the dashboard uses only metrics that the newest Ceph has", () => {
   const known = new Set(samplesOf(recordedScrape("metrics-20.2.4")).map(({ metric }) => metric));
   expect(queries.flatMap(metricsIn).filter((metric) => !known.has(metric))).toEqual([]);
@@ -28,6 +39,7 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
     ...samplesOf(recordedScrape("node-exporter")),
     ...samplesOf("up 1"),
     ...samplesOf(mirrorCounters),
+    ...samplesOf(volumeMetrics),
   ];
   const labels = new Map(
     samples.map((sample) => [sample.metric, [...sample.labels, ...ofTargets]]),

@@ -117,7 +117,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.3
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is nearly full
-          description: "One full OSD will stop all writes to its pools. Add disks or delete data; see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
+          description: "One full OSD will stop all writes to its pools. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
       - alert: CephOSDFull
         expr: max by (cluster) (ceph_health_detail{name="OSD_FULL"}) == 1
         for: 1m
@@ -127,7 +127,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.6
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write
-          description: "Ceph holds all writes to the pools that use a full OSD. Add disks or delete data; see the use of each OSD: `ceph osd df`. To be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards. `jackdaw status` shows the details."
+          description: "Ceph holds all writes to the pools that use a full OSD. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. To be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards. `jackdaw status` shows the details."
       - alert: CephOSDBackfillFull
         expr: max by (cluster) (ceph_health_detail{name="OSD_BACKFILLFULL"}) == 1
         for: 1m
@@ -136,7 +136,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is too full to take data from other OSDs
-          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
+          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephOSDTooManyRepairs
         expr: max by (cluster) (ceph_health_detail{name="OSD_TOO_MANY_REPAIRS"}) == 1
         for: 1m
@@ -200,7 +200,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} cannot move all data away from a disk that it expects to fail
-          description: "Ceph has marked the OSD of a failing disk out, but the OSD still has data. Add disks or delete data; see the use of each OSD: `ceph osd df`. Keep the disk until `ceph osd safe-to-destroy` allows its removal. `jackdaw status` shows the details."
+          description: "Ceph has marked the OSD of a failing disk out, but the OSD still has data. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. Keep the disk until `ceph osd safe-to-destroy` allows its removal. `jackdaw status` shows the details."
       - alert: CephOSDFlapping
         expr: max by (cluster, ceph_daemon) (resets(ceph_osd_up[30m])) >= 3
         labels:
@@ -394,7 +394,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.5
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} has no space to restore missing copies
-          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
+          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPGUnavailableBlockingIO
         expr: max by (cluster) (ceph_health_detail{name="PG_AVAILABILITY"}) == 1
         for: 1m
@@ -414,7 +414,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.6
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} cannot move data, because OSDs are too full
-          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
+          description: "Ceph cannot restore or move copies, because the OSDs that should get them are too full. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPGNotScrubbed
         expr: max by (cluster) (ceph_health_detail{name="PG_NOT_SCRUBBED"}) == 1
         for: 5m
@@ -537,7 +537,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} uses OSDs that are too full to take data from others
-          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data; see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
+          description: "Ceph moves no data to these OSDs, so it may be unable to restore the copies of a lost disk. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPoolFull
         expr: max by (cluster) (ceph_health_detail{name="POOL_FULL"}) == 1
         for: 1m
@@ -556,7 +556,33 @@ groups:
           type: ceph_default
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} is nearly full
-          description: "One full OSD will stop all writes to its pools. Add disks or delete data; see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
+          description: "One full OSD will stop all writes to its pools. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. If only a few are full, check that the balancer is on: `ceph balancer status`. `jackdaw status` shows the details."
+  - name: volumes
+    rules:
+      - alert: PersistentVolumeUsageNearFull
+        expr: |-
+          100 * max by (namespace, persistentvolumeclaim) (kubelet_volume_stats_used_bytes / kubelet_volume_stats_capacity_bytes) > 75
+          and on (namespace, persistentvolumeclaim)
+          (kube_persistentvolumeclaim_info and on (storageclass) kube_storageclass_info{provisioner=~"(.+[.])?(rbd|cephfs|nfs|nvmeof)[.]csi[.]ceph[.]com"})
+        for: 5m
+        labels:
+          severity: warning
+          type: ceph_default
+        annotations:
+          summary: The volume of claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
+          description: A volume of Ceph has passed 75 % of its size. Delete files in it, or raise `spec.resources.requests.storage` of the claim; `jackdaw capacity` shows whether Ceph has the room.
+      - alert: PersistentVolumeUsageCritical
+        expr: |-
+          100 * max by (namespace, persistentvolumeclaim) (kubelet_volume_stats_used_bytes / kubelet_volume_stats_capacity_bytes) > 85
+          and on (namespace, persistentvolumeclaim)
+          (kube_persistentvolumeclaim_info and on (storageclass) kube_storageclass_info{provisioner=~"(.+[.])?(rbd|cephfs|nfs|nvmeof)[.]csi[.]ceph[.]com"})
+        for: 1m
+        labels:
+          severity: critical
+          type: ceph_default
+        annotations:
+          summary: The volume of claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
+          description: A volume of Ceph has passed 85 % of its size, and its application cannot write once it is full. Delete files in it, or raise `spec.resources.requests.storage` of the claim; `jackdaw capacity` shows whether Ceph has the room.
   - name: healthchecks
     rules:
       - alert: CephSlowOps

@@ -286,11 +286,11 @@ export const catalog = {
     OSDsFull: {
       meaning:
         "An OSD is full, and Ceph holds the writes to its pools. If only some OSDs are full, the problem compares their use, PGs and weight with the others.",
-      remedy: "Add OSDs, or [make room](../operating.md#a-full-cluster).",
+      remedy: "Add OSDs, or [get space back](../get-space-back.md).",
     },
     OSDsNearlyFull: {
       meaning: "An OSD will soon be full.",
-      remedy: "Add OSDs, or delete data.",
+      remedy: "Add OSDs, or [get space back](../get-space-back.md).",
     },
     PoolQuotaReached: {
       meaning: "A pool has reached its quota, and Ceph holds its writes.",

@@ -73,7 +73,10 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
         help: [
           fault.hasRoom
             ? helpToEvenOut
-            : advise("add OSDs, or delete data; see the usage", command`ceph osd df`),
+            : advise(
+                "add OSDs, or delete data (docs/get-space-back.md); see the usage",
+                command`ceph osd df`,
+              ),
         ],
       };
   }
@@ -123,10 +126,10 @@ function helpWhenFull(ratio: number, { spec }: Pick<CephCluster, "spec">): Advic
   // the operator would undo the command
   if (typeof spec?.storage?.fullRatio === "number")
     return advise(
-      `add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data`,
+      `add OSDs, or raise the CephCluster's storage.fullRatio to ${percent / 100} and delete data (docs/get-space-back.md)`,
     );
   return advise(
-    "add OSDs, or raise the limit and delete data",
+    "add OSDs, or raise the limit and delete data (docs/get-space-back.md)",
     command`ceph osd set-full-ratio ${percent / 100}`,
   );
 }

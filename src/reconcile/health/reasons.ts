@@ -21,7 +21,7 @@ export const healthReasons = {
     severity: "outage",
     meaning:
       "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
-    helps: "add OSDs, or [make room](../operating.md#a-full-cluster)",
+    helps: "add OSDs, or [get space back](../get-space-back.md)",
   },
   PoolQuotaReached: {
     severity: "outage",

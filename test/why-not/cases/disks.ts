@@ -56,7 +56,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "a file system on the disk",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has <file system>; wipe it (wipefs --all) if nothing on it is needed",
+        "<node> <device> has <file system>; wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     },
     "sdc=ext4",
     { "file system": "an ext4 file system" },
@@ -66,7 +66,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "a partition table",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has a partition table (<table>); wipe it (wipefs --all) if nothing on it is needed",
+        "<node> <device> has a partition table (<table>); wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     },
     "sdc=!table",
     { table: "gpt" },
@@ -76,7 +76,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "partitions",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has partitions (<partitions>); wipe it (wipefs --all) if nothing on it is needed",
+        "<node> <device> has partitions (<partitions>); wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     },
     "sdc sdc1 sdc2",
     { partitions: "sdc1, sdc2" },
@@ -86,7 +86,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "an LVM physical volume",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has a signature of <type>; wipe it (wipefs --all) if nothing on it is needed",
+        "<node> <device> has a signature of <type>; wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     },
     "sdc=!pv",
     { type: "LVM2_member" },
@@ -96,7 +96,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "a signature that only the node knows",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has a signature of <type>, according to the node's udev; wipe it (wipefs --all) if nothing on it is needed; if it is already wiped, run udevadm trigger on the node",
+        "<node> <device> has a signature of <type>, according to the node's udev; wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed; if it is already wiped, run udevadm trigger on the node",
     },
     "sdc=!udev",
     { type: "vdo" },
@@ -232,7 +232,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "an unfinished OSD",
       reason: "DevicesRefused",
       message:
-        "<node> <device> has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted; wipe it (wipefs --all) if nothing on it is needed",
+        "<node> <device> has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted; wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     },
     "sdc=!unfinished",
   ),

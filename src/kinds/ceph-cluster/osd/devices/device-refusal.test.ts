@@ -75,19 +75,19 @@ describe("why a device is not used", () => {
       "partitions",
       ["sdc1, sdc2"],
       "has partitions (sdc1, sdc2)",
-      "wipe it (wipefs --all) if nothing on it is needed",
+      "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     ],
     [
       "fileSystem",
       ["ext4"],
       "has an ext4 file system",
-      "wipe it (wipefs --all) if nothing on it is needed",
+      "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     ],
     [
       "fileSystem",
       ["btrfs"],
       "has a btrfs file system",
-      "wipe it (wipefs --all) if nothing on it is needed",
+      "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed",
     ],
     ["tooSmall", ["1.0"], "is too small: 1.0 GiB, the minimum is 5 GiB", "use a larger one"],
     [

@@ -75,7 +75,7 @@ export interface ExplainedRefusal {
   readonly isOwn: boolean;
 }
 
-const wipe = "wipe it (wipefs --all) if nothing on it is needed";
+const wipe = "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed";
 const another = "use a whole disk or a partition instead";
 
 const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isOwn: false });

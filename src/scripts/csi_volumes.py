@@ -19,6 +19,9 @@ def run_csi(cluster: "rados.Rados", command: dict[str, Any]) -> list[Any]:
     if command["prefix"] == "csi client ls":
         with ThreadPoolExecutor(len(command["images"])) as threads:
             return list(threads.map(lambda path: clients_of(cluster, path, command["node"]), command["images"]))
+    if command["prefix"] == "csi usage get":
+        from .image_usage import measure_images
+        return measure_images(cluster, command)
     if command["prefix"] == "csi mount ls":
         return mounts_of(cluster, command["filesystem"])
     return read_volumes(cluster, command)

@@ -71,6 +71,7 @@ describe("a Python program", () => {
         "rbd_mirror",
         "two_step_rule",
         "csi_volumes",
+        "image_usage",
       ],
     ],
   ])("%s contains only the modules that it imports", (main, contained) => {

@@ -7,6 +7,7 @@ import csiVolumes from "./csi_volumes.py";
 import devices from "./devices.py";
 import findStores from "./find_stores.py";
 import gate from "./gate.py";
+import imageUsage from "./image_usage.py";
 import loader from "./loader.py";
 import luks from "./luks.py";
 import lvm from "./lvm.py";
@@ -37,6 +38,7 @@ const modules = {
   devices,
   find_stores: findStores,
   gate,
+  image_usage: imageUsage,
   luks,
   lvm,
   lvm_osds: lvmOsds,

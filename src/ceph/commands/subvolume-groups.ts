@@ -52,11 +52,18 @@ export async function subvolumes(
   return names(await ask(ceph, command), command.prefix);
 }
 
+/** How many deleted subvolumes of a file system still have files, which the mgr is removing. */
+export async function pendingDeletions(ceph: Ceph, vol_name: string): Promise<number> {
+  type Info = { readonly pending_subvolume_deletions?: number };
+  const info = await ask<Info>(ceph, { prefix: "fs volume info", vol_name });
+  return info.pending_subvolume_deletions ?? 0;
+}
+
 /** The names of a subvolume's snapshots. `ENOENT` if the subvolume does not exist. */
 export async function subvolumeSnapshots(
   ceph: Ceph,
   vol_name: string,
-  group_name: string,
+  group_name: string | undefined,
   sub_name: string,
 ): Promise<string[]> {
   return names(

@@ -79,50 +79,28 @@ export function volumeRows(
 }
 
 /**
- * The table. Unless it `isWide`, a name keeps only the first part of its UUID, and the nodes after
- * the first are counted.
+ * The cells of a row whose texts are printable. Unless it `isWide`, a name keeps only the first
+ * part of its UUID, and the nodes after the first are counted.
  */
+export function cellsOf(row: VolumeRow, screen: Screen, isWide: boolean): string[] {
+  const { claim = "-", parent = "", group = "", name, bytes, nodes, state } = row;
+  const size = bytes === undefined ? "-" : saySize(bytes);
+  const shown =
+    state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
+  if (isWide) {
+    const place = name === undefined ? "-" : formatPlace({ parent, group, name });
+    const more = [row.type ?? "-", row.persistentVolume ?? "-", row.storageClass || "-"];
+    return [claim, place, size, nodes.join(",") || "-", shown, ...more];
+  }
+  const short =
+    name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
+  const node = `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`;
+  return [claim, short, size, node, shown];
+}
+
+/** The table. */
 export function formatVolumes(rows: readonly VolumeRow[], screen: Screen, isWide: boolean): string {
-  const cells = printable(rows).map(
-    ({
-      claim = "-",
-      type,
-      parent = "",
-      group = "",
-      name,
-      bytes,
-      nodes,
-      state,
-      persistentVolume,
-      storageClass,
-    }) => {
-      const size = bytes === undefined ? "-" : saySize(bytes);
-      const shown =
-        state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
-      if (isWide) {
-        const place = name === undefined ? "-" : formatPlace({ parent, group, name });
-        return [
-          claim,
-          place,
-          size,
-          nodes.join(",") || "-",
-          shown,
-          type ?? "-",
-          persistentVolume ?? "-",
-          storageClass || "-",
-        ];
-      }
-      const short =
-        name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
-      return [
-        claim,
-        short,
-        size,
-        `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`,
-        shown,
-      ];
-    },
-  );
+  const cells = printable(rows).map((row) => cellsOf(row, screen, isWide));
   const head = [
     "CLAIM",
     "IMAGE OR SUBVOLUME",

@@ -4,7 +4,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { completeSubvolume, csiRecords, type RbdImage } from "../../ceph/commands/csi-volumes.ts";
 import { type Filesystem, fsDump, isServed } from "../../ceph/commands/fs.ts";
-import { poolDetails } from "../../ceph/commands/pool.ts";
+import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { rbdContents, rbdNamespaces } from "../../ceph/commands/rbd.ts";
 import { csiGroup, subvolumeGroups, subvolumes } from "../../ceph/commands/subvolume-groups.ts";
 import { driverSuffix } from "../../csi/observe/volumes.ts";
@@ -73,6 +73,10 @@ export const formatPlace = ({ parent, group, name }: Omit<Located, "type">): str
 export const isDriver = (name: string, type: "rbd" | "cephfs" | "nfs"): boolean =>
   `.${name}`.endsWith(`.${type}${driverSuffix}`);
 
+/** Whether images can be in a pool. An erasure coded one has only their data. */
+export const hasImages = ({ type, application_metadata }: PoolDetail): boolean =>
+  type === 1 && "rbd" in application_metadata;
+
 /**
  * Lists all images and subvolumes, and reads those without a PersistentVolume. It leaves out the
  * trash, and the images that the driver keeps for snapshots and clones.
@@ -96,10 +100,7 @@ export async function observeVolumes(
       unread.push({ type, parent, why: error.words });
       return [];
     });
-  // an erasure coded pool has only the data of images
-  const rbdPools = pools.filter(
-    ({ type, application_metadata }) => type === 1 && "rbd" in application_metadata,
-  );
+  const rbdPools = pools.filter(hasImages);
   const served = filesystems.filter(({ mdsmap }) => isServed(mdsmap));
   for (const { mdsmap } of filesystems)
     if (!isServed(mdsmap))
@@ -168,7 +169,8 @@ async function listImages(ceph: Ceph, pool: string): Promise<Located[]> {
   return (await mapSomeAtOnce(await rbdNamespaces(ceph, pool), inNamespace)).flat();
 }
 
-async function listSubvolumes(ceph: Ceph, parent: string): Promise<Located[]> {
+/** The subvolumes of all groups of a file system. */
+export async function listSubvolumes(ceph: Ceph, parent: string): Promise<Located[]> {
   const inGroup = async (group: string) =>
     (await subvolumes(ceph, parent, group || undefined)).map(
       (name): Located => ({ type: "cephfs", parent, group, name }),

@@ -1,21 +1,25 @@
 import { stringify } from "yaml";
+import type { Ceph } from "../../ceph/ceph.ts";
 import {
   isDnsLabel,
   isDnsSubdomain,
   PersistentVolumeClaim,
   StorageClass,
+  systemClock,
   VolumeAttachment,
 } from "../../kube/index.ts";
 import type { Io } from "../command.ts";
 import { withCeph } from "../connect.ts";
 import { formatJson, printable } from "../printable.ts";
-import { SettingsError, type Switches, type Texts } from "../read-flags.ts";
+import { readTimeout, SettingsError, type Switches, type Texts } from "../read-flags.ts";
 import { confirmationFor, screenOf, wrap } from "../terminal.ts";
 import { observeBuckets, planBuckets, returnBucket } from "./buckets.ts";
 import { decideVolumes } from "./decide.ts";
 import { explainBucketPlan, explainUnread, explainVolumePlan, type Finding } from "./explain.ts";
-import { formatVolumes, volumeRows } from "./list.ts";
-import { observeVolumes } from "./observe.ts";
+import { explainUsage, formatUsage, progressOn } from "./explain-usage.ts";
+import { formatVolumes, type VolumeRow, volumeRows } from "./list.ts";
+import { type Inventory, observeVolumes } from "./observe.ts";
+import { type Measured, measureVolumes } from "./usage.ts";
 
 type Where = Texts<"namespace" | "kubeconfig" | "context">;
 type Lists<Name extends string> = Readonly<Record<Name, readonly string[]>>;
@@ -80,25 +84,50 @@ export function readPairs(
 }
 
 /** Runs `jackdaw volumes`; resolves to the exit code. */
-export function runVolumes(flags: Where & Texts<"output">, io: Io): Promise<number> {
+export function runVolumes(
+  flags: Where & Texts<"output" | "timeout"> & Switches<"usage">,
+  io: Io,
+): Promise<number> {
+  if (flags.timeout !== undefined && !flags.usage)
+    throw new SettingsError("--timeout limits only the measuring; add --usage, or leave it out");
+  const timeoutMs = readTimeout(flags.timeout ?? "2m");
   return withCeph(flags, io, async (kube, ceph, namespace) => {
     const [inventory, attachments] = await Promise.all([
       observeVolumes(kube, ceph, namespace),
       kube.list(VolumeAttachment),
     ]);
     const rows = volumeRows(inventory, attachments);
-    const notes = explainUnread(inventory);
-    if (flags.output === "json") io.print(formatJson({ volumes: rows, unread: inventory.unread }));
-    else if (rows.length === 0)
-      notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
+    const measured = flags.usage
+      ? await measureWithProgress(ceph, rows, inventory, { io, timeoutMs })
+      : undefined;
+    const { unread } = measured ?? inventory;
+    const notes = explainUnread({ ...inventory, unread });
+    if (flags.output === "json") io.print(formatJson(measured ?? { volumes: rows, unread }));
     else {
-      io.print(formatVolumes(rows, screenOf(io.stdout, io.env), flags.output === "wide"));
+      const screen = screenOf(io.stdout, io.env);
+      const isWide = flags.output === "wide";
+      if (rows.length === 0)
+        notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
+      else if (measured === undefined) io.print(formatVolumes(rows, screen, isWide));
+      else io.print(formatUsage(measured.volumes, screen, isWide));
+      if (measured !== undefined) notes.unshift(...explainUsage(measured));
       const text = `No PersistentVolume refers to the volumes in the state NoPV. To use them again, run: ${io.program} recover volumes`;
       if (inventory.orphans.length > 0) notes.push({ text, items: [] });
     }
     write(io.stderr, io, notes);
-    return inventory.unread.length > 0 ? incomplete : 0;
+    return unread.length > 0 || (measured?.late ?? 0) > 0 ? incomplete : 0;
   });
+}
+
+async function measureWithProgress(
+  ceph: Ceph,
+  rows: readonly VolumeRow[],
+  { unread }: Inventory,
+  { io, timeoutMs }: { readonly io: Io; readonly timeoutMs: number },
+): Promise<Measured> {
+  const clock = systemClock;
+  const { show: onProgress, end } = progressOn(io.stderr, () => clock.now());
+  return measureVolumes(ceph, rows, unread, { clock, timeoutMs, onProgress }).finally(end);
 }
 
 /** Runs `jackdaw recover volumes`, which changes nothing; resolves to the exit code. */

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph, CephCommand, CephCommandOptions } from "../../../src/ceph/ceph.ts";
+import { measureImages } from "../../../src/ceph/commands/image-usage.ts";
 import { osdMetadata } from "../../../src/ceph/commands/osd.ts";
 import {
   decodeScriptAnswer,
@@ -10,8 +11,10 @@ import {
   scriptProgram,
   scriptRequest,
 } from "../../../src/ceph/exec/script-call.ts";
+import { volumeRows } from "../../../src/cli/volumes/list.ts";
 import { formatPlace, observeVolumes } from "../../../src/cli/volumes/observe.ts";
-import type { StoredReader } from "../../../src/kube/index.ts";
+import { measureVolumes } from "../../../src/cli/volumes/usage.ts";
+import { type StoredReader, systemClock } from "../../../src/kube/index.ts";
 import { top } from "../support/test-cluster.ts";
 
 const uuid = (digit: number) => `${String(digit).repeat(8)}-0000-4000-8000-000000000000`;
@@ -31,8 +34,26 @@ const subvolumes = `
   ceph fs subvolume create shared by-hand
 `;
 
+/**
+ * Images of 16 MiB with a snapshot as the driver takes it: a clone, whose parent's snapshot is in
+ * the trash. Afterwards one object is overwritten and one is trimmed. `plain` has over 1,024
+ * objects.
+ */
+const snapshots = `
+  ceph osd set-require-min-compat-client mimic
+  change() { python3 -c "import rados, rbd
+with rados.Rados(conffile='') as c, c.open_ioctx('images') as p, rbd.Image(p, '$1') as image: $2"; }
+  for each in plain:layering mapped:layering,exclusive-lock,object-map,fast-diff gone:layering; do
+    name=\${each%:*}; rbd create -s 8G --image-feature \${each#*:} images/$name
+    change $name "image.write(b'a' * 12 * 2**20, 0); image.write(b'a' * 4 * 2**20, 7 * 2**30)"
+    rbd snap create images/$name@s; rbd clone images/$name@s images/$name-snap; rbd snap rm images/$name@s
+    sleep 1; change $name "image.write(b'b' * 4 * 2**20, 0); image.discard(7 * 2**30, 4 * 2**20)"
+  done
+  rbd trash mv images/gone
+`;
+
 /** Makes volumes as the drivers do, prints the admin's key, and then runs its arguments. */
-const setUp = (hasSubvolumes: boolean) => `
+const setUp = (hasSubvolumes: boolean, more: string) => `
 set -euo pipefail
 {
   ceph osd pool create images; rbd pool init images; rbd namespace create images/team
@@ -58,18 +79,19 @@ set -euo pipefail
   record images "" snap ${uuid(6)} csi-snap-${uuid(6)}
   rbd trash mv images/deleted
   ${hasSubvolumes ? subvolumes : ""}
+  ${more}
 } >&2 </dev/null
 ceph auth get-key client.admin </dev/null; echo
 exec "$@"
 `;
 
 /** Sends commands to the program of an `exec` session, one after the other. */
-async function startCeph(suite: string, hasSubvolumes: boolean): Promise<Ceph> {
+async function startCeph(suite: string, hasSubvolumes: boolean, more = ""): Promise<Ceph> {
   const child = spawn(join(top, "test/cluster/rgw-alone"), [
     suite,
     "bash",
     "-c",
-    setUp(hasSubvolumes),
+    setUp(hasSubvolumes, more),
     "start",
     ...scriptProgram,
   ]);
@@ -156,6 +178,44 @@ describe.each([
       expect(orphans.filter(({ parentId }) => !(parentId > 0))).toEqual([]);
       expect(await osdMetadata(ceph)).toMatchObject([
         { id: 0, hostname: expect.any(String), device_ids: expect.any(String) },
+      ]);
+    } finally {
+      await ceph.close();
+    }
+  }, 600_000);
+
+  test("the usage includes the driver's snapshots, with and without fast-diff, and the trash", async () => {
+    const ceph = await startCeph(suite, hasSubvolumes, snapshots);
+    const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
+    try {
+      const rows = volumeRows(await observeVolumes(emptyKubernetes, ceph, "rook-ceph"), []);
+      const options = { clock: systemClock, timeoutMs: 300_000, onProgress: () => {} };
+      const { volumes, hidden, unread, late } = await measureVolumes(ceph, rows, [], options);
+      const place = {
+        pool: "images",
+        namespace: "",
+        images: ["plain", "mapped"],
+        isInTrash: false,
+      };
+      const begun = await measureImages(ceph, { ...place, firstObject: 0, seconds: 0 });
+      const ended = await measureImages(ceph, { ...place, firstObject: 1700, seconds: 0 });
+
+      const MiB = 2 ** 20;
+      const changed = { usedBytes: 12 * MiB, snapshots: 1, snapshotBytes: 8 * MiB };
+      const usageOf = (name: string) => volumes.find((it) => it.name === name)?.usage;
+      expect([unread, late]).toEqual([[], 0]);
+      expect(["plain", "mapped"].map(usageOf)).toEqual([changed, changed]);
+      expect(usageOf("plain-snap")).toMatchObject({ usedBytes: 0 });
+      // in a RADOS namespace, with a data pool
+      expect(usageOf(`csi-vol-${uuid(2)}`)?.usedBytes).toBeGreaterThan(0);
+      expect(hidden.map(({ name, isInTrash, usage }) => [name, isInTrash, usage])).toEqual([
+        ["gone", true, changed],
+        ["deleted", true, { usedBytes: 0, snapshots: 0, snapshotBytes: 0 }],
+        ...(hasSubvolumes ? [[`csi-vol-${uuid(8)}`, true, { snapshots: 1 }]] : []),
+      ]);
+      expect([begun, ended]).toMatchObject([
+        [{ usedBytes: 12 * MiB, snapshotBytes: 4 * MiB, nextObject: 512 }],
+        [{ usedBytes: 0, snapshotBytes: 4 * MiB, nextObject: null }],
       ]);
     } finally {
       await ceph.close();

@@ -187,6 +187,10 @@ bench: image ## measures bring-up, an idle operator, and the pauses of clients i
 bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, Secrets and ConfigMaps of other applications and without them, on a simulated API server
 	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
 
+.PHONY: bench-capacity
+bench-capacity: install ## measures the CPU time of `jackdaw capacity` with up to 5,000 OSDs
+	@node test/support/bundle.mjs test/bench/capacity.ts build/capacity.mjs && node --enable-source-maps build/capacity.mjs
+
 .PHONY: scale
 scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster, and counts the rounds of an update; ARGS="pools osds=100,400 rounds", RUNS=5, MINUTES=0
 	@node test/support/bundle.mjs test/bench/scale.ts build/scale.mjs && node --enable-source-maps build/scale.mjs $(ARGS)

@@ -15,11 +15,13 @@ export interface Disk {
   readonly weight: number;
   readonly isUp: boolean;
   readonly isIn: boolean;
-  /** In bytes; 0 if it does not report, as while it is down. */
+  /** In bytes; 0 if it does not report, as while it is down or out. */
   readonly size: number;
   /** In bytes. `used` includes the OSD's own data, and `data` has only that of pools. */
   readonly used: number;
   readonly data: number;
+  /** The PGs that it stores, also while it is out; 0 while it is down. */
+  readonly pgs: number;
 }
 
 /** A failure domain: a PG has at most one copy or chunk in it. */
@@ -140,6 +142,7 @@ function disksOf({ crush, osdMap, use }: SpaceFacts): Disk[] {
       host: hosts.get(id),
       deviceClass: classes.get(id),
       weight: (report?.crush_weight ?? 0) * (isBeingEmptied ? 1 : override),
+      pgs: report?.pgs ?? 0,
       isUp: up === 1,
       isIn: isIn === 1,
       size: (report?.kb ?? 0) * 1024,

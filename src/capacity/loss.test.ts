@@ -87,12 +87,14 @@ test("a loss names the pools that may stop, and those that may lose data", () =>
 
 test("an OSD that is down or being emptied counts as lost, with the data that it should have", () => {
   const three = { a: [100, 100, 100], b: [100, 100, 100], c: [100, 100, 100] };
-  const first = (state: "down" | "out") =>
+  // each OSD should have 12 of the PGs
+  const first = (state: "down" | "out", pgs = state === "out" ? 12 : 0) =>
     spaceFacts(
-      hostsOf(three, 0.25).map((disk, id) => (id === 0 ? { ...disk, state } : disk)),
-      [{ pool_name: "images", stored: 75 }],
+      hostsOf(three, 0.25).map((disk, id) => (id === 0 ? { ...disk, state, pgs } : disk)),
+      [{ pool_name: "images", stored: 75, pg_num: 36 }],
     );
 
+  expect(without(first("out", 6), 1)).toMatchObject({ osd: 2, percent: 63 });
   expect(without(first("down"), 1)).toMatchObject({ osd: 2, percent: 75 });
   expect(without(first("out"), 1)).toMatchObject({ osd: 2, percent: 75 });
   expect(without(first("down"), 3).stoppedPools).toEqual(["images"]);
@@ -138,13 +140,12 @@ test("the worst disk is found among hundreds, and running out of room is worse t
   expect(worstDisk(spaceFacts([]))).toBeUndefined();
 });
 
-test("the quick check passes only a cluster in which no loss can fill a disk", () => {
-  const mayFill = (ratio: number, sizes = pairs) =>
-    mayFillAnother(spaceFacts(hostsOf(sizes, ratio)).use, 0.9);
+test("the quick check ends the search if no loss can fill a disk, or if Ceph warns itself", () => {
+  const mayFill = (ratio: number, sizes = pairs) => {
+    const { use, osdMap } = spaceFacts(hostsOf(sizes, ratio));
+    return mayFillAnother(use, osdMap);
+  };
 
-  expect([mayFill(0.44), mayFill(0.46), mayFill(0.1, { ...pairs, a: [1000, 100] })]).toEqual([
-    false,
-    true,
-    true,
-  ]);
+  expect([0.44, 0.46, 0.86].map((ratio) => mayFill(ratio))).toEqual([false, true, false]);
+  expect(mayFill(0.1, { ...pairs, a: [1000, 100] })).toBe(true);
 });

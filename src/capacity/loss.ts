@@ -7,7 +7,8 @@
 // 3. Without such a domain, the copy stays missing.
 // 4. An OSD that would pass `backfillfull_ratio` refuses the copy.
 
-import type { OsdUse } from "../ceph/commands/osd.ts";
+import type { OsdMap, OsdUse } from "../ceph/commands/osd.ts";
+import { onceFor } from "../daemons/lookups.ts";
 import {
   type Disk,
   type Domain,
@@ -80,7 +81,7 @@ interface Model {
 /** How many cases get the whole estimate, which takes time for each OSD of the cluster. */
 const finalists = 16;
 /** In the first round, a case looks only at so many of the fullest disks near it. */
-const watched = 24;
+const watched = 6;
 
 /** The time of each function of the result grows linearly with the OSDs. */
 export function lossModel(facts: SpaceFacts, { disks, layouts }: Layouts): LossModel {
@@ -109,13 +110,16 @@ export function lossModel(facts: SpaceFacts, { disks, layouts }: Layouts): LossM
 }
 
 /**
- * False if the loss of one OSD cannot fill another, whatever the rules are: even the OSD with the
- * least room could take all data of the largest.
+ * Whether the loss of one OSD may fill another without a warning of Ceph. That is not so if even
+ * the OSD with the least room could take all data of the largest, or if an OSD is nearfull already.
  */
-export function mayFillAnother(use: readonly OsdUse[], backfillRatio: number): boolean {
+export function mayFillAnother(use: readonly OsdUse[], osdMap: OsdMap): boolean {
   const reporting = use.filter(({ kb }) => kb > 0);
   const most = reporting.reduce((kib, { kb_used = 0 }) => Math.max(kib, kb_used), 0);
-  return reporting.some(({ kb, kb_used = 0 }) => kb_used + most > kb * backfillRatio);
+  const passes = (ratio: number, gain: number) =>
+    reporting.some(({ kb, kb_used = 0 }) => kb_used + gain > kb * ratio);
+  const lowestRatio = Math.min(osdMap.nearfull_ratio, osdMap.full_ratio);
+  return passes(osdMap.backfillfull_ratio, most) && !passes(lowestRatio, 0);
 }
 
 function harmOf({ outcome, fullest, stoppedPools, lostPools }: Loss): number {
@@ -134,29 +138,31 @@ function harmOf({ outcome, fullest, stoppedPools, lostPools }: Loss): number {
 
 /**
  * Ceph does not say how much of an OSD's data belongs to each pool. So the data is divided as the
- * pools' sizes and the weights suggest. An OSD that does not report is taken to hold just that.
+ * pools' sizes and the weights suggest. An OSD that is down or out reports no data. The first is
+ * taken to hold its share, and the second as much of its share as it has PGs left.
  */
 function seatsOf(facts: SpaceFacts, layouts: readonly Layout[]): Map<Disk, Seat[]> {
   const rawBytes = new Map(facts.pools.map(({ id, stats }) => [id, stats.bytes_used]));
-  const seats = new Map<Disk, Seat[]>();
+  const expected = new Map<Disk, (Seat & { readonly pgs: number })[]>();
   for (const layout of layouts) {
+    const allPgs = sumOf(layout.pools, ({ pg_num }) => pg_num);
     // a byte for each PG, so that the data is also divided while all pools report nothing
-    const all = sumOf(layout.pools, (pool) => (rawBytes.get(idOf(pool)) ?? 0) + pool.pg_num);
+    const allBytes = allPgs + sumOf(layout.pools, (pool) => rawBytes.get(idOf(pool)) ?? 0);
     for (const spread of layout.spreads ?? [])
       for (const domain of spread.domains)
         for (const disk of domain.disks) {
-          const bytes = (all / layout.size) * shareOf(spread, domain, disk);
-          seats.set(disk, [...(seats.get(disk) ?? []), { layout, spread, domain, bytes }]);
+          const share = shareOf(spread, domain, disk);
+          const bytes = (allBytes / layout.size) * share;
+          const seat = { layout, spread, domain, bytes, pgs: allPgs * share };
+          expected.set(disk, [...(expected.get(disk) ?? []), seat]);
         }
   }
-  for (const [disk, expected] of seats) {
-    const scale = disk.size === 0 ? 1 : disk.data / sumOf(expected, ({ bytes }) => bytes);
-    seats.set(
-      disk,
-      expected.map((seat) => ({ ...seat, bytes: seat.bytes * scale })),
-    );
-  }
-  return seats;
+  const scaled = [...expected].map(([disk, seats]): [Disk, Seat[]] => {
+    const byPgs = disk.pgs > 0 ? disk.pgs / sumOf(seats, ({ pgs }) => pgs) : 1;
+    const scale = disk.size > 0 ? disk.data / sumOf(seats, ({ bytes }) => bytes) : byPgs;
+    return [disk, seats.map((seat) => ({ ...seat, bytes: seat.bytes * scale }))];
+  });
+  return new Map(scaled);
 }
 
 /** A domain draws lost copies by its weight, but only those of PGs that have no copy in it yet. */
@@ -174,23 +180,26 @@ interface Hit {
 type Hits = ReadonlyMap<Domain, Readonly<Hit>>;
 
 /** The disks of a spread whose fill the estimate looks at. */
-type Watch = (spread: Spread, hits: Hits) => readonly Disk[];
+type Watch = (spread: Spread, hits: Hits, lost: ReadonlySet<Disk>) => readonly Disk[];
 
-/** Watches the fullest disks of the spread, and of each domain that is hit. */
+/** Watches the fullest disks that are left in the spread, and in each domain that is hit. */
 function nearbyFullest(): Watch {
-  const known = new Map<Spread | Domain, Disk[]>();
-  const fullestOf = (place: Spread | Domain): Disk[] => {
-    const listed = known.get(place);
-    if (listed !== undefined) return listed;
-    const disks = "disks" in place ? place.disks : place.domains.flatMap((each) => each.disks);
-    const fullest = disks
+  const byFill = onceFor((place: Spread | Domain) =>
+    ("disks" in place ? place.disks : place.domains.flatMap((each) => each.disks))
       .filter(({ size }) => size > 0)
-      .sort((a, b) => b.used / b.size - a.used / a.size)
-      .slice(0, watched);
-    known.set(place, fullest);
-    return fullest;
+      .sort((a, b) => b.used / b.size - a.used / a.size),
+  );
+  return (spread, hits, lost) => {
+    const found: Disk[] = [];
+    for (const place of [spread, ...hits.keys()]) {
+      const enough = found.length + watched;
+      for (const disk of byFill(place)) {
+        if (found.length === enough) break;
+        if (!lost.has(disk)) found.push(disk);
+      }
+    }
+    return found;
   };
-  return (spread, hits) => [spread, ...hits.keys()].flatMap(fullestOf);
 }
 
 function estimate(
@@ -217,7 +226,8 @@ function estimate(
     const copies = Math.min(spread.copies, failedDomains + neverPlaced);
     lostCopies.set(layout, (lostCopies.get(layout) ?? 0) + copies);
     gainers.set(spread, gainerOf(model, spread, hits));
-    for (const disk of watch(spread, hits)) if (disk.size > 0 && !lost.has(disk)) looked.add(disk);
+    for (const disk of watch(spread, hits, lost))
+      if (disk.size > 0 && !lost.has(disk)) looked.add(disk);
   }
   const after = [...looked].map((disk) => {
     const seats = model.seats.get(disk) ?? [];

@@ -1,4 +1,5 @@
 import type { Ceph } from "../ceph/ceph.ts";
+import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { type OsdMap, type OsdUse, osdDump, osdUse } from "../ceph/commands/osd.ts";
@@ -62,4 +63,12 @@ export async function observeRoom(ceph: Ceph, known: Known = {}): Promise<RoomFa
   const pgCount = space.osdMap.pools.reduce((sum, { pg_num }) => sum + pg_num, 0);
   const pgs = pgCount > 0 && pgCount <= mostPgs ? await orUndefined(mappedPgs(ceph)) : undefined;
   return { ...space, pgs: pgs ?? [] };
+}
+
+/**
+ * Whether an estimate is worth its questions: a mgr can answer them, and the OSDs hold more than a
+ * GiB. With less, even the smallest OSD could take everything.
+ */
+export function isWorthEstimating(status: CephStatus | undefined): boolean {
+  return status !== undefined && status.mgrmap.available && status.pgmap.bytes_used > 2 ** 30;
 }

@@ -31,6 +31,8 @@ export type Limit =
   /** The rule finds too few OSDs for clients to write. */
   | { readonly type: "tooFewOsds" };
 
+export const isQuota = ({ type }: Limit): boolean => type === "quota" || type === "objectQuota";
+
 /** The room of one pool, if no other pool grows. All amounts are bytes of the clients' data. */
 export interface PoolRoom {
   readonly name: string;
@@ -39,6 +41,8 @@ export interface PoolRoom {
   /** Copies, or data and coding chunks. */
   readonly size: number;
   readonly failureDomain: string;
+  /** What its rule takes, as in its group. */
+  readonly roots: readonly string[];
   readonly storedBytes: number;
   /** Until Ceph stops the writes. */
   readonly roomBytes: number;
@@ -191,7 +195,7 @@ function domainLimitOf({ spreads = [] }: Layout, first: Disk): Limit | undefined
 }
 
 function roomOf(
-  { spreads = [], size }: Layout,
+  { spreads = [], size, roots }: Layout,
   pool: PoolDetail,
   fill: Fill,
   { dataChunks, stored, objects }: Readonly<Record<"dataChunks" | "stored" | "objects", number>>,
@@ -216,6 +220,7 @@ function roomOf(
     dataChunks,
     size,
     failureDomain: spreads[0]?.domainType ?? "",
+    roots,
     storedBytes: stored,
     roomBytes,
     roomUntilWarningBytes: Math.min(roomBytes, Math.floor(fill.untilNearfull * dataChunks)),

@@ -1,5 +1,5 @@
 import type { Clock } from "../kube/index.ts";
-import type { CephCommandOptions } from "./ceph.ts";
+import type { Ceph, CephCommandOptions } from "./ceph.ts";
 import { CephError } from "./ceph-error.ts";
 
 /** Default time limit of a command in milliseconds. */
@@ -43,4 +43,12 @@ export function withinLimits<T>(
 /** The error of a command whose caller no longer waits. */
 export function abortedError(prefix: string, signal: AbortSignal): CephError {
   return new CephError("aborted", prefix, "canceled", { cause: signal.reason });
+}
+
+/** The same connection, on which every command has this time limit. */
+export function withTimeout(ceph: Ceph, timeoutMs: number): Ceph {
+  return {
+    close: () => ceph.close(),
+    command: (command, options) => ceph.command(command, { ...options, timeoutMs }),
+  };
 }

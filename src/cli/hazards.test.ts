@@ -27,6 +27,8 @@ interface Sample {
   readonly change?: CephClusterSpec;
   readonly start?: Partial<TestWorldOptions>;
   readonly override?: string;
+  /** The part of each OSD that has data. */
+  readonly used?: number;
   readonly object?: readonly [Kind, KubeObject];
 }
 
@@ -78,6 +80,11 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
   RequestAboveLimit: {
     change: { resources: { cleanup: { limits: { memory: "1Gi" }, requests: { memory: "2Gi" } } } },
   },
+  DiskLossFillsAnother: {
+    start: { devices: { node1: ["sdb", "sdc"] } },
+    used: 0.5,
+    ...pool({ replicated: { size: 1, requireSafeReplicaSize: false } }),
+  },
   KernelsLackRule: pool({
     erasureCoded: {
       dataChunks: 4,
@@ -97,7 +104,7 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
 
 /** A cluster with the sample, and what the operator and each command say about it. */
 async function sceneOf(code: HazardCode) {
-  const { start, change, override, object } = samples[code];
+  const { start, change, override, object, used = 0 } = samples[code];
   const operator = hazardRules[code].under === "rook" ? "rook" : "jackdaw";
   const world = await createTestWorld({
     nodes: 1,
@@ -112,6 +119,7 @@ async function sceneOf(code: HazardCode) {
   if (change) await kube.mergePatch(CephCluster, keyOf(namespace), { spec: change });
   if (override) await kube.mergePatch(ConfigMap, overrideKey, { data: { config: override } });
   if (object) await kube.create(...object);
+  for (const osd of connector.state()?.osds.values() ?? []) osd.used = used;
 
   const inFiles = async () => {
     const { apiVersion, kind, metadata, spec } = await world.cluster();

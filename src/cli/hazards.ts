@@ -2,9 +2,11 @@
 import { CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../api/if-installed.ts";
 import { StorageClass } from "../api/object-bucket-claim/storage-class.ts";
+import { observeSpace } from "../capacity/observe.ts";
 import type { CephConnector } from "../ceph/ceph.ts";
 import { type CephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
-import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
+import { crushDump } from "../ceph/commands/crush.ts";
+import { withTimeout } from "../ceph/limits.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
 import { classesOf } from "../csi/observe/drivers.ts";
 import { apps, names } from "../daemons/names.ts";
@@ -30,7 +32,8 @@ export interface ObjectHazard extends Hazard {
 }
 
 /** What a command has seen of one cluster. */
-export interface HazardScene extends Pick<HazardFacts, "operator" | "crush" | "operatorPods"> {
+export interface HazardScene
+  extends Pick<HazardFacts, "operator" | "crush" | "space" | "operatorPods"> {
   readonly cluster: Stored<CephCluster>;
   /** Objects of the operator's kinds. Those of other namespaces are left out. */
   readonly objects: readonly KubeObject[];
@@ -41,12 +44,14 @@ export interface HazardScene extends Pick<HazardFacts, "operator" | "crush" | "o
 
 /** The hazards of a cluster and its objects, as its operator would find them. */
 export function hazardsOfCluster(scene: HazardScene): ObjectHazard[] {
-  const { cluster, objects, classes, override, nodes, operator, crush, operatorPods } = scene;
+  const { cluster, objects, classes, override, nodes, operator, crush, space, operatorPods } =
+    scene;
   const { namespace } = cluster.metadata;
   const facts: HazardFacts = {
     operator,
     cluster,
     crush,
+    space,
     operatorPods,
     cephVersion: versionOf(cluster),
     architectures: architecturesOf(nodes),
@@ -117,21 +122,23 @@ export async function observeHazards(
   const objects = lists.flatMap((list) => list ?? []);
   const withPools: readonly string[] = hazardRules.PoolSpansHardDisks.kinds;
   const needsCrush = !isExternal(cluster) && objects.some(({ kind }) => withPools.includes(kind));
-  const crush = needsCrush ? await askForCrush(sources, namespace) : undefined;
-  const scene = { operator, cluster, objects, classes, override, nodes, operatorPods, crush };
-  const isComplete = !needsCrush || crush !== undefined;
+  const disks = needsCrush ? await askForDisks(sources, namespace) : {};
+  const scene = { operator, cluster, objects, classes, override, nodes, operatorPods, ...disks };
+  const isComplete = !needsCrush || disks.space !== undefined;
   return { namespace, hazards: hazardsOfCluster(scene), isComplete };
 }
 
-/** Undefined if Ceph does not answer, or if the user may not ask it. */
-async function askForCrush(
+/** A fact is absent if Ceph does not answer, or if the user may not ask it. */
+async function askForDisks(
   { kube, connector }: Sources,
   namespace: string,
-): Promise<CrushMap | undefined> {
-  if (connector === undefined) return undefined;
+): Promise<Pick<HazardFacts, "crush" | "space">> {
+  if (connector === undefined) return {};
   const labels = { app: apps.mon, rook_cluster: namespace };
   const mons = await kube.list(Deployment, { namespace, labels });
   const identity = await unlessKubeError(cephIdentity(kube, namespace, mons), "forbidden");
-  if (identity === undefined || mons.length === 0) return undefined;
-  return orUndefined(crushDump(connector.connect(identity), { timeoutMs: 5000 }));
+  if (identity === undefined || mons.length === 0) return {};
+  const ceph = withTimeout(connector.connect(identity), 5000);
+  const crush = await orUndefined(crushDump(ceph));
+  return { crush, space: crush && (await orUndefined(observeSpace(ceph, { crush }))) };
 }

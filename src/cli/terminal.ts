@@ -117,6 +117,19 @@ function fitted(cell: string, width: number): string {
     .join("\n");
 }
 
+const barWidth = 20;
+
+/** A bar of 20 columns. `ratio` is from 0 to 1; a higher one fills the bar. */
+export function barOf(
+  ratio: number,
+  { paint }: Screen,
+  color?: "green" | "yellow" | "red",
+): string {
+  const length = Math.round(Math.min(ratio, 1) * barWidth);
+  const filled = "█".repeat(length);
+  return (color ? paint(color, filled) : filled) + paint("dim", "░".repeat(barWidth - length));
+}
+
 /** `512 B`, `1.5 GiB`, `20 TiB`: with a decimal below 10. */
 export function saySize(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];

@@ -7,6 +7,7 @@ import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
 import { overrideRules } from "./override-rules.ts";
 import { poolRules } from "./pool-rules.ts";
 import { resourceRules } from "./resource-rules.ts";
+import { spaceRules } from "./space-rules.ts";
 import { versionRules } from "./version-rules.ts";
 
 /** All hazards by their codes. The operator and the commands have no others. */
@@ -16,6 +17,7 @@ export const hazardRules = {
   ...clusterRules,
   ...deviceRules,
   ...resourceRules,
+  ...spaceRules,
   ...poolRules,
   ...classRules,
 } as const;

@@ -1,4 +1,5 @@
 import type { CephCluster, CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import type { SpaceFacts } from "../capacity/observe.ts";
 import type { CephVersion } from "../ceph/ceph-version.ts";
 import type { CrushMap } from "../ceph/commands/crush.ts";
 import type { KubeObject, Pod } from "../kube/index.ts";
@@ -16,6 +17,7 @@ export interface HazardFacts {
   /** The values of the nodes' label `kubernetes.io/arch`. */
   readonly architectures?: readonly string[] | undefined;
   readonly crush?: CrushMap | undefined;
+  readonly space?: SpaceFacts | undefined;
   /** The operator's own Pods. */
   readonly operatorPods?: readonly Pod[] | undefined;
 }

@@ -15,7 +15,9 @@ export interface DiskSample {
   readonly size: number;
   readonly used?: number;
   readonly deviceClass?: string;
+  /** In both states, Ceph reports no bytes for the OSD. */
   readonly state?: "down" | "out";
+  readonly pgs?: number;
 }
 
 export interface PoolSample extends Partial<PoolDetail> {
@@ -110,10 +112,10 @@ export function spaceFacts(
       rules: pools.map(ruleOf),
     },
     osdMap: osdMap as unknown as OsdMap,
-    use: disks.map(({ size, used = 0, state }, id) => {
-      const kibOf = (gib: number) => (state === "down" ? 0 : gib * 2 ** 20);
+    use: disks.map(({ size, used = 0, state, pgs = 0 }, id) => {
+      const kibOf = (gib: number) => (state === undefined ? gib * 2 ** 20 : 0);
       const kib = { kb: kibOf(size), kb_used: kibOf(used), kb_used_data: kibOf(used) };
-      return { id, crush_weight: size / 1024, pgs: kib.kb_used > 0 ? 10 : 0, ...kib };
+      return { id, crush_weight: size / 1024, pgs, ...kib };
     }),
     pools: pools.map(({ pool_name, stored = 0, objects = 0, size = 3, dataChunks = 1 }, id) => ({
       id,

@@ -35,6 +35,20 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/get-space-back.md": {
+    "If the cluster is full": "test/e2e/csi/space.test.ts",
+    "Set the limit back": "test/e2e/csi/space.test.ts",
+    "See what uses the space": "test/e2e/csi/space.test.ts",
+    "Trim the volumes": "test/e2e/csi/space.test.ts",
+    "Trim at each deletion": "test/e2e/csi/space.test.ts",
+    "Delete snapshots": "test/e2e/csi/space.test.ts",
+    "Delete Released volumes": "test/e2e/csi/space.test.ts",
+    "Delete volumes without a PersistentVolume": "test/e2e/csi/space.test.ts",
+  },
+  "docs/flash-and-hard-disks.md": {
+    "1. Look up the class of your disks": "test/e2e/csi/space.test.ts",
+    "2. Give every pool that class": "test/e2e/csi/space.test.ts",
+  },
   "docs/keys.md": {
     "Replace the keys of daemons": "test/e2e/long/task-pages.test.ts",
     "A CephClient": "test/e2e/long/task-pages.test.ts",

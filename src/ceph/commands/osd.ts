@@ -120,7 +120,7 @@ export interface OsdUse {
   readonly device_class?: string;
   /** In TiB, unless a user has changed it. */
   readonly crush_weight: number;
-  /** In KiB; 0 while it is down. */
+  /** In KiB. This and the other amounts are 0 while it is down or out. */
   readonly kb: number;
   /** In KiB, with the OSD's own data. */
   readonly kb_used?: number;

@@ -33,23 +33,23 @@ test("one screen has the room, its limit, the promises, and the worst disk and n
   expect(screenOf(world)).toMatchInlineSnapshot(`
 "Pools on all disks: 6 OSDs, 2.2 TiB of 5.4 TiB raw used
   images (3 copies by host)
-    [#########...........] 600 GiB stored, room for about 675 GiB more
+    █████████░░░░░░░░░░░ 600 GiB stored, room for about 675 GiB more
     The limit is the small host node3-lan, because all data needs each host.
     Ceph warns after 525 GiB more.
     Claims have been promised 1.5 TiB, which is 225 GiB more than would fit.
   archive (2+1 chunks by host)
-    [####................] 300 GiB stored, room for about 1.3 TiB more
+    ████░░░░░░░░░░░░░░░░ 300 GiB stored, room for about 1.3 TiB more
     The limit is the small host node3-lan, because all data needs each host.
     Ceph warns after 1 TiB more.
     Claims have been promised 400 GiB, which would fit.
 
 Without the worst disk, osd.4
-    [####################] osd.5 on node3-lan at 150 %
+    ████████████████████ osd.5 on node3-lan at 150 %
     Ceph would run out of room: it stops restoring copies to an OSD at 90 %.
     Add a disk beside that OSD, or see docs/get-space-back.md.
 
 Without the worst node, node1
-    [##########..........] osd.4 on node3-lan at 50 %
+    ██████████░░░░░░░░░░ osd.4 on node3-lan at 50 %
     Copies stay missing until the hardware returns.
     Clients go on working.
 

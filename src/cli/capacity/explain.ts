@@ -1,10 +1,11 @@
 // The screen of `jackdaw capacity`.
 
+import { sayDisks, sayOsd } from "../../capacity/explain.ts";
 import { sumOf } from "../../capacity/layout.ts";
-import type { Limit, PoolGroup, UnknownPool } from "../../capacity/room.ts";
+import { isQuota, type Limit, type UnknownPool } from "../../capacity/room.ts";
 import { counted, plural, sayAre, sayObjects } from "../../text.ts";
 import { printable } from "../printable.ts";
-import { type Screen, saySize, wrap } from "../terminal.ts";
+import { barOf, type Screen, saySize, wrap } from "../terminal.ts";
 import type { Capacity, NamedLoss, PromisedGroup, PromisedPool } from "./decide.ts";
 
 /** The whole screen, with a final newline. */
@@ -28,37 +29,17 @@ export function formatCapacity(given: Capacity, screen: Screen): string {
   return `${blocks.join("\n\n")}\n`;
 }
 
-const barWidth = 20;
-type Color = "green" | "yellow" | "red";
-
-/** `ratio` is from 0 to 1; a higher one fills the bar. */
-function barOf(ratio: number, color: Color, { paint }: Screen): string {
-  const filled = Math.min(barWidth, Math.round(ratio * barWidth));
-  return `[${paint(color, "#".repeat(filled))}${".".repeat(barWidth - filled)}]`;
-}
-
 const sayPercent = (ratio: number) => `${Math.round(ratio * 100)} %`;
-
-/** `all disks`, `class ssd`, or `class ssd in root fast`. */
-export function sayDisks({ roots }: Pick<PoolGroup, "roots">): string {
-  if (roots.includes("default")) return "all disks";
-  const parts = roots.map((taken) => {
-    const [root, deviceClass] = taken.split("~");
-    if (deviceClass === undefined) return `root ${root}`;
-    return root === "default" ? `class ${deviceClass}` : `class ${deviceClass} in root ${root}`;
-  });
-  return sayObjects(parts);
-}
 
 function formatGroup(group: PromisedGroup, screen: Screen): string {
   const { osds, rawBytes, rawUsedBytes, pools } = group;
   const raw = `${counted(osds, "OSD")}, ${saySize(rawUsedBytes)} of ${saySize(rawBytes)} raw used`;
   // the pools of a row have nearly the same room, and the first one stands for them
   const rows = Map.groupBy(pools, (pool) =>
-    /quota/i.test(pool.limit.type) ? pool.name : sayProtection(pool),
+    isQuota(pool.limit) ? pool.name : sayProtection(pool),
   );
   return [
-    wrap(`${screen.paint("bold", `Pools on ${sayDisks(group)}`)}: ${raw}`, screen.width),
+    wrap(`${screen.paint("bold", `Pools on ${sayDisks(group.roots)}`)}: ${raw}`, screen.width),
     ...[...rows.values()].flatMap((row) => formatPools(row, screen)),
   ].join("\n");
 }
@@ -77,7 +58,7 @@ function formatPools(pools: readonly PromisedPool[], screen: Screen): string[] {
   const { roomBytes: room, roomUntilWarningBytes: untilWarning, limit } = first;
   const stored = sumOf(pools, ({ storedBytes }) => storedBytes);
   const color = room === 0 ? "red" : untilWarning === 0 ? "yellow" : "green";
-  const bar = barOf(room === 0 ? 1 : stored / (stored + room), color, screen);
+  const bar = barOf(room === 0 ? 1 : stored / (stored + room), screen, color);
   const more = room === 0 ? "no room for more" : `room for about ${saySize(room)} more`;
   const warning =
     untilWarning === 0 ? "Ceph warns already." : `Ceph warns after ${saySize(untilWarning)} more.`;
@@ -94,9 +75,6 @@ function formatPools(pools: readonly PromisedPool[], screen: Screen): string[] {
   ];
 }
 
-const sayOsd = (osd: number, host: string | undefined) =>
-  host === undefined ? `osd.${osd}` : `osd.${osd} on ${host}`;
-
 function explainLimit(limit: Limit): string {
   switch (limit.type) {
     case "quota":
@@ -108,7 +86,7 @@ function explainLimit(limit: Limit): string {
     case "largeDomain":
       return `The limit is the other ${limit.domainType}s: the large ${limit.name} may hold only one copy or chunk of the data.`;
     case "osd":
-      return `The limit is ${sayOsd(limit.osd, limit.host)}, which fills before the others.`;
+      return `The limit is ${sayOsd(limit)}, which fills before the others.`;
     case "disks":
       return "The limit is the size of the disks, which fill evenly.";
     case "tooFewOsds":
@@ -134,10 +112,10 @@ function formatLoss(
   const { outcome, fullest } = loss;
   const lines = [wrap(screen.paint("bold", title), screen.width)];
   if (fullest !== undefined) {
-    const { osd, host, ratio } = fullest;
+    const { ratio } = fullest;
     const color = outcome === "outOfRoom" ? "red" : ratio > ratios.nearfull ? "yellow" : "green";
-    const label = `${sayOsd(osd, host)} at ${sayPercent(ratio)}`;
-    lines.push(wrap(`${barOf(ratio, color, screen)} ${label}`, screen.width, "    "));
+    const label = `${sayOsd(fullest)} at ${sayPercent(ratio)}`;
+    lines.push(wrap(`${barOf(ratio, screen, color)} ${label}`, screen.width, "    "));
   }
   const sentences = [...explainOutcome(loss, ratios), ...explainHarm(loss)];
   return [...lines, ...sentences.map((text) => wrap(text, screen.width, "    "))].join("\n");

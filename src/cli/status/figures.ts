@@ -1,5 +1,8 @@
 // The figures at the top of the screen.
 
+import { layOut } from "../../capacity/layout.ts";
+import type { RoomFacts } from "../../capacity/observe.ts";
+import { estimateRoom, isQuota } from "../../capacity/room.ts";
 import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { classesOf, hasRegistered } from "../../csi/observe/drivers.ts";
@@ -25,6 +28,17 @@ export interface Figures {
   /** The versions of Ceph that the daemons' Deployments have, the oldest first. */
   readonly versions: readonly string[];
   readonly capacity: { readonly usedBytes: number; readonly totalBytes: number } | undefined;
+  /**
+   * For each group of pools that share disks, the estimate of what its largest pool could still
+   * store there, without copies. Undefined if Ceph has not told it.
+   */
+  readonly room:
+    | readonly {
+        readonly roots: readonly string[];
+        readonly pool: string;
+        readonly roomBytes: number;
+      }[]
+    | undefined;
   readonly placementGroups:
     | { readonly total: number; readonly clean: number; readonly inactive: number }
     | undefined;
@@ -67,7 +81,7 @@ type Recovering = Partial<
 export function cephFigures(
   seen: Observed,
   isOperatorDown: boolean,
-): Pick<Figures, "ceph" | "capacity" | "placementGroups" | "recovery"> {
+): Pick<Figures, "ceph" | "capacity" | "room" | "placementGroups" | "recovery"> {
   const capacityOf = (usedBytes = 0, totalBytes = 0) =>
     totalBytes === 0 ? undefined : { usedBytes, totalBytes };
   if (seen.ceph.type !== "answered") {
@@ -78,6 +92,7 @@ export function cephFigures(
     return {
       ceph,
       capacity: capacityOf(capacity?.bytesUsed, capacity?.bytesTotal),
+      room: undefined,
       placementGroups: undefined,
       recovery: undefined,
     };
@@ -93,10 +108,19 @@ export function cephFigures(
   return {
     ceph: { health: health.status, isLive: true },
     capacity: capacityOf(pgmap.bytes_used, pgmap.bytes_total),
+    room: seen.ceph.space && roomIn(seen.ceph.space),
     placementGroups: countPgs(seen.ceph.health.status),
     recovery:
       degraded + misplaced > 0 ? { degraded, misplaced, copies, bytesPerSecond } : undefined,
   };
+}
+
+/** A quota says nothing about the disks, so a pool that no quota limits stands for its group. */
+function roomIn(space: RoomFacts): Figures["room"] {
+  return estimateRoom(space, layOut(space)).groups.flatMap(({ roots, pools }) => {
+    const pool = pools.find(({ limit }) => !isQuota(limit)) ?? pools[0];
+    return pool === undefined ? [] : { roots, pool: pool.name, roomBytes: pool.roomBytes };
+  });
 }
 
 /** How many daemons serve, and which versions they have. */

@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
+import { sayDisks } from "../../capacity/explain.ts";
 import { plural, sayObjects } from "../../text.ts";
 import { printable } from "../printable.ts";
-import { type Screen, saySize, wrap } from "../terminal.ts";
+import { barOf, type Screen, saySize, wrap } from "../terminal.ts";
 import type { Link } from "./applications/links.ts";
 import type { Status, ToldProblem } from "./decide.ts";
 import type { DaemonCount } from "./figures.ts";
@@ -17,7 +18,6 @@ export interface Page extends Screen {
 type Style = Parameters<Screen["paint"]>[0];
 
 const labelWidth = 10;
-const barWidth = 20;
 /** Longer lines are hard to read. */
 const widest = 120;
 /** The most problems that get one line each when the page is full. */
@@ -316,7 +316,7 @@ function figuresOf(
   };
   return [
     ["Ceph", formatCeph(status, page)],
-    ["Capacity", status.capacity && formatCapacity(status.capacity, page)],
+    ["Capacity", status.capacity && formatCapacity(status.capacity, status.room, page)],
     ["Data", status.placementGroups && formatGroups(status.placementGroups, page)],
     ["Recovery", status.recovery && formatRecovery(status.recovery)],
     ["Daemons", daemons.length === 0 ? undefined : counts(daemons, "red")],
@@ -348,12 +348,17 @@ function formatCeph({ ceph, versions, time }: Status, { paint }: Page): string {
 
 function formatCapacity(
   { usedBytes, totalBytes }: NonNullable<Status["capacity"]>,
-  { paint }: Page,
+  room: Status["room"],
+  page: Page,
 ): string {
   const share = Math.min(usedBytes / totalBytes, 1);
-  const filled = Math.round(share * barWidth);
-  const bar = "█".repeat(filled) + paint("dim", "░".repeat(barWidth - filled));
-  return `${bar} ${Math.floor(share * 100)}% used: ${saySize(usedBytes)} of ${saySize(totalBytes)} raw`;
+  const raw = `${Math.floor(share * 100)}% used: ${saySize(usedBytes)} of ${saySize(totalBytes)} raw`;
+  const amounts = (room ?? []).map(({ roots, roomBytes }, _, groups) => {
+    const size = saySize(roomBytes).replace(" ", glue);
+    return groups.length === 1 ? size : `${size} on ${sayDisks(roots)}`;
+  });
+  const more = amounts.length === 0 ? "" : `; room${glue}for${glue}${sayObjects(amounts)}`;
+  return `${barOf(share, page)} ${raw}${more}`;
 }
 
 function formatGroups(

@@ -313,7 +313,7 @@ describe("jackdaw status", () => {
 "CephCluster rook-ceph/rook-ceph is healthy
 
 Ceph      HEALTH_OK, version 20.2.5
-Capacity  ░░░░░░░░░░░░░░░░░░░░ 0% used: 0 B of 24 GiB raw
+Capacity  ░░░░░░░░░░░░░░░░░░░░ 0% used: 0 B of 24 GiB raw; room for 7.6 GiB
 Data      59 placement groups, all active and clean
 Daemons   mon 3/3, mgr 2/2, osd 3/3, rgw 1/1
 Objects   4 of 4 Ready

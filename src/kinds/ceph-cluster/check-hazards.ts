@@ -1,9 +1,14 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { mayFillAnother } from "../../capacity/loss.ts";
+import { isWorthEstimating, observeSpace } from "../../capacity/observe.ts";
 import type { CephVersion } from "../../ceph/ceph-version.ts";
+import { type OsdMap, osdUse } from "../../ceph/commands/osd.ts";
+import { orUndefined } from "../../ceph/or-undefined.ts";
 import { classesOf } from "../../csi/observe/drivers.ts";
 import { findHazards, type Hazard } from "../../hazards/find-hazards.ts";
 import type { HazardFacts } from "../../hazards/hazard.ts";
+import { spaceRules } from "../../hazards/space-rules.ts";
 import {
   architecturesOf,
   operatorPodsFor,
@@ -39,6 +44,31 @@ export async function checkHazards(
   ];
   const isNewSpec = cluster.status?.observedGeneration !== cluster.metadata.generation;
   return { ...hazardResult(hazards), notes: isNewSpec ? hazards.flatMap(eventsOf) : [] };
+}
+
+/**
+ * In a larger cluster, the list of the OSDs' use is too long to ask for it in every pass, and the
+ * data of a disk spreads widely. The commands still look.
+ */
+const mostOsdsToWatch = 200;
+
+/**
+ * Reports the hazards that come from the data on the disks. It changes nothing. It asks Ceph one
+ * question, and more only if the answer shows that a disk might fill. `osdMap` is that of this
+ * pass.
+ */
+export async function checkSpace(
+  { cluster, ceph: seen }: World,
+  { ceph }: Act,
+  osdMap: OsdMap | undefined,
+): Promise<StepResult<never>> {
+  const isWatched = osdMap !== undefined && osdMap.osds.length <= mostOsdsToWatch;
+  if (!isWatched || !isWorthEstimating(seen?.status)) return hazardResult([]);
+  const use = await orUndefined(osdUse(ceph));
+  if (use === undefined || !mayFillAnother(use, osdMap)) return hazardResult([]);
+  const space = await orUndefined(observeSpace(ceph, { osdMap, use }));
+  const hazards = findHazards(cluster, { operator: "jackdaw", cluster, space });
+  return hazardResult(hazards.filter(({ code }) => code in spaceRules));
 }
 
 /** Two hazards have events of their own, on which users may rely. */

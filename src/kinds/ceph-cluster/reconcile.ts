@@ -4,7 +4,7 @@ import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts"
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
-import { checkHazards } from "./check-hazards.ts";
+import { checkHazards, checkSpace } from "./check-hazards.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
 import { fenceDeadNodes, keepFences, removeOldTaints } from "./dead-nodes/step.ts";
@@ -137,6 +137,7 @@ export async function reconcileCluster(
     hasUsers: isDone(csi, peer),
   };
   await run("ciphers", (world) => ensureCiphers(world, act, cipherInputs));
+  await run("space", (world) => checkSpace(world, act, osds.found?.dump));
   await run("health", (world) => checkClusterHealth(world, act));
 
   const cephx = { ...generations.found, ...csi.found, ...peer.found };

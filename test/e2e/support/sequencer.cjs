@@ -20,6 +20,7 @@ const alone = [
   "release",
   "two-step-rule",
   "broker-alone",
+  "capacity-alone",
   "ceph-alone",
   "chart-check",
   "chart-newer-rook",

@@ -1,8 +1,9 @@
-import type { Ceph } from "../../../ceph/ceph.ts";
+import { observeRoom, type RoomFacts } from "../../../capacity/observe.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../../../ceph/commands/crush.ts";
 import type { FsMap } from "../../../ceph/commands/fs.ts";
+import { withTimeout } from "../../../ceph/limits.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { type Deployment, missingRight, type Stored } from "../../../kube/index.ts";
 import { cephIdentity } from "../../../reconcile/cluster/ceph-identity.ts";
@@ -21,6 +22,8 @@ export type CephAnswer =
       readonly health: HealthFacts;
       readonly checks: CheckFacts;
       readonly crush?: CrushMap | undefined;
+      /** Undefined if no mgr answers. */
+      readonly space?: RoomFacts | undefined;
     }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
@@ -50,11 +53,7 @@ export async function askCeph(
       : { type: "silent", hasMajority, words: "" };
   let words = "";
   for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
-    const connection = look.connector.connect(identity);
-    const ceph: Ceph = {
-      ...connection,
-      command: (command, options) => connection.command(command, { ...options, timeoutMs }),
-    };
+    const ceph = withTimeout(look.connector.connect(identity), timeoutMs);
     try {
       const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
       const askingCrush = orUndefined(crushDump(ceph));
@@ -63,7 +62,11 @@ export async function askCeph(
         askingCrush,
         askingCrush.then((map) => observeUnscaled(ceph, health, map)),
       ]);
-      return { type: "answered", health, checks: { ...checks, unscaled }, crush };
+      // This comes last, because a mgr that does not answer ends the session for all questions.
+      const known = { crush, osdMap: checks.osdMap, use: checks.use };
+      const hasMgr = health.status.mgrmap.available;
+      const space = hasMgr ? await orUndefined(observeRoom(ceph, known)) : undefined;
+      return { type: "answered", health, checks: { ...checks, unscaled }, crush, space };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;

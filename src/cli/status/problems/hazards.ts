@@ -17,6 +17,7 @@ export function hazardsOf(seen: Observed): ObjectHazard[] {
     override,
     nodes,
     crush: ceph.type === "answered" ? ceph.crush : undefined,
+    space: ceph.type === "answered" ? ceph.space : undefined,
     operatorPods: seen.operator?.pods,
   });
 }

@@ -47,6 +47,7 @@ import { copiesWithout, outOsds, withoutDeadDisks } from "./out-osds.ts";
 import { type PassphraseRisk, passphraseLocks, passphraseRisks } from "./passphrase-risks.ts";
 import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
 import { differsInEncryption, isPassedOver } from "./removal/request.ts";
+import { warnOfRoom } from "./removal/room.ts";
 import { removeOsds } from "./removal/step.ts";
 import { removeDeadOsds } from "./remove-dead.ts";
 import { withOwnResources } from "./resources.ts";
@@ -182,6 +183,7 @@ export async function ensureOsds(
     notes: eventsOf(findings),
     warnings: [
       ...(findings.copies === "complete" ? explainOut(findings) : []),
+      ...(await warnOfRoom(world, act, removals, dump)),
       ...explainLostStore(refused),
       ...inspected.searches.map((search) => explainSpared(world, search)),
       ...explainWipeRisk(

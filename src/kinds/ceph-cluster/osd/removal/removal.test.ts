@@ -135,6 +135,23 @@ describe("the replacement of an OSD", () => {
     );
   });
 
+  test.each([
+    [0.3, false],
+    [0.6, true],
+  ])("with disks that are %d full, warns of the room: %s, and goes on", async (used, warns) => {
+    const world = await osdWorld(["sdb#a sdc#b", "sdb#c sdc#d", "sdb#e sdc#f"], all);
+    for (const osd of world.ceph.state()?.osds.values() ?? []) osd.used = used;
+    const [leaving = 0, staying] = await idsOn(world, "node1");
+    const cluster = world.ceph.state();
+    if (cluster) cluster.pace = { backfillMs: 3_600_000 };
+
+    await request(world, "remove", leaving);
+
+    const warning = `the data of osd.${leaving} will probably not fit on osd.${staying} on node1`;
+    expect((await readiness(world)).includes(warning)).toBe(warns);
+    expect(inCeph(world, leaving)).toMatchObject({ up: true, in: false });
+  });
+
   test("advises no force while the OSD may hold the only copy", async () => {
     const world = await osdWorld(three, all);
     await world.ceph

@@ -78,13 +78,13 @@ export function progressOn(
   const clear = "\r\u001b[K";
   let last = now();
   return {
-    show(done: number, all: number): void {
+    show: (done: number, all: number): void => {
       if (now() - last < quietMs[isTerminal ? "terminal" : "log"]) return;
       last = now();
       const text = `Measured ${done} of ${all} images and subvolumes`;
       stream.write(isTerminal ? `${clear}${text}` : `${text}\n`);
     },
-    end(): void {
+    end: (): void => {
       if (isTerminal) stream.write(clear);
     },
   };

@@ -156,7 +156,7 @@ describe("on OSDs of unequal sizes", () => {
     "the pool of %s takes the estimated room, within 15 %%",
     async (pool) => {
       await startWith(pool);
-      const [{ roomBytes = 0 } = {}] = (await estimate()).groups.flatMap(({ pools }) => pools);
+      const roomBytes = (await estimate()).groups[0]?.pools[0]?.roomBytes ?? 0;
 
       // Ceph notices a full OSD only after seconds, so the last part goes in small steps
       let written = await write(pool, 0.84 * roomBytes);

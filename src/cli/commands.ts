@@ -101,6 +101,39 @@ export const commands = {
     run: async ({ flags }, io) => (await import("./volumes/run.ts")).runVolumes(flags, io),
   }),
 
+  probe: defineCommand({
+    group: "Look at a cluster",
+    summary: "try the nodes, the network and the volumes",
+    details:
+      "It starts Pods and claims volumes, asks before it does, and removes them again. It also works before an installation, and under Rook. It exits with 0 if there are at most warnings, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/probe.md.",
+    flags: {
+      ...clusterFlags,
+      ...outputFlag,
+      node: { value: "NAME", repeats: true, about: "try only this node" },
+      class: { value: "NAME", repeats: true, about: "try only this StorageClass" },
+      "no-volumes": { about: "claim nothing; try only the nodes and the network" },
+      speed: { about: "also measure each class of volumes, which loads the cluster" },
+      peers: { value: "N", about: "how many other nodes each node calls; default: 4" },
+      mounts: { value: "N", about: "how many nodes mount a volume of each driver; default: 6" },
+      image: { value: "IMAGE", about: "an image with python3 for the Pods; default: Ceph's" },
+      "data-dir": {
+        value: "PATH",
+        about: "the dataDirHostPath of a cluster that does not exist yet; default: /var/lib/rook",
+      },
+      timeout: { value: "TIME", about: "how long each step may take; default: 2m" },
+      strict: { about: "also exit with 2 after a warning, or if something was not checked" },
+      clean: { about: "only remove what killed runs have left" },
+      "dry-run": { about: "print what it would do" },
+      yes: { about: "do not ask" },
+    },
+    examples: [
+      ["probe", "does storage work on every node?"],
+      ["probe --image quay.io/ceph/ceph:v20.2.5", "before an installation"],
+      ["probe --class ceph-block --speed", "how long a database waits for each commit"],
+    ],
+    run: async ({ flags }, io) => (await import("./probe/run.ts")).runProbe(flags, io),
+  }),
+
   report: defineCommand({
     group: "Look at a cluster",
     summary: "write an archive for a bug report, without secrets",

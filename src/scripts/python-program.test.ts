@@ -2,9 +2,11 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { hasPython } from "../../test/support/has-python.ts";
-import { ownModules } from "../cli/recover/node-program.ts";
+import { probeModules } from "../cli/probe/program.ts";
+import { ownModules as recoverModules } from "../cli/recover/node-program.ts";
 import { commandFor, type PythonModule, pythonProgram } from "./python-program.ts";
 
+const ownModules = { ...recoverModules, ...probeModules };
 const folder = new URL("./", import.meta.url);
 const files = readdirSync(folder).filter(
   (file) => file.endsWith(".py") && !["__init__.py", "loader.py", "starter.py"].includes(file),

@@ -2,6 +2,7 @@
 // docs/reference/problems.md from this table, so its texts are Markdown.
 
 import { hazardRules } from "../../hazards/find-hazards.ts";
+import { probeEntries } from "./probe-entries.ts";
 
 /** What the manual says about a problem, in whole sentences. */
 interface Entry {
@@ -546,6 +547,7 @@ export const catalog = {
         "Check the snapshot controller, the driver's container `csi-snapshotter`, and the VolumeSnapshotClass.",
     },
   },
+  "Found by `jackdaw probe`": probeEntries,
 } as const satisfies Record<string, Record<string, Entry>>;
 
 type Sections = typeof catalog;

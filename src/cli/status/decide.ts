@@ -10,6 +10,7 @@ import { factsOf, findProblems } from "./finders.ts";
 import { involvedIn } from "./involved.ts";
 import { type OperatorProgram, operatorProgram } from "./observe/operator.ts";
 import type { Observed } from "./observe.ts";
+import { offerProbe } from "./probe-entries.ts";
 import {
   type Container,
   groupProblems,
@@ -257,6 +258,7 @@ function tell(group: ProblemGroup, target: Target): ToldProblem {
     ...[cause, ...effects]
       .flatMap(({ lastResort }) => lastResort ?? [])
       .filter((each) => !repeats(each, help)),
+    ...offerProbe(code, severity),
   ];
   const titles = effects.flatMap(({ objects = [] }) => objects);
   const kinds = [...Map.groupBy(titles, (title) => title.split(" ")[0]).values()].map(formatTitles);

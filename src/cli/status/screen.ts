@@ -230,7 +230,8 @@ const clean = (text: string) => text.replaceAll(/\s+/g, " ").trim();
 /** The code by which a user finds a problem in the manual, unless its summary has it already. */
 const tagOf = ({ code, summary }: ToldProblem) => (summary.includes(code) ? "" : ` [${code}]`);
 
-function renderProblem(problem: ToldProblem, now: number, page: Page): string {
+/** One problem with its details and its remedy, without a final newline. */
+export function renderProblem(problem: ToldProblem, now: number, page: Page): string {
   const { severity, summary, detail, since, effects, claims, remedy } = problem;
   const { paint, height } = page;
   const labelled = (label: string, texts: readonly string[]) =>

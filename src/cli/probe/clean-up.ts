@@ -1,0 +1,238 @@
+// Removes what a run has created. The rules:
+//
+// 1. Only an object with the run's labels and name is deleted, and only the very one that was read.
+// 2. A claim that has bound a volume of somebody else stays: its deletion could destroy the volume.
+// 3. A volume or a snapshot's content gets the run's labels and the policy Delete only if it was
+//    created for a claim or snapshot of the run. The driver then deletes it, also in Ceph.
+// 4. The Lease records the UIDs of these before they go, and goes last. So a later clean-up knows a
+//    volume whose claim is gone.
+// 5. The objects of another run stay while that run renews its Lease.
+
+import { unlessKubeError } from "../../api/if-installed.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  deleteStored,
+  isKubeError,
+  type Kind,
+  type KubeObject,
+  keyOf,
+  Lease,
+  monotonicMs,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  type Stored,
+  type StoredReader,
+} from "../../kube/index.ts";
+import { poll } from "../poll.ts";
+import { VolumeSnapshot } from "../status/applications/snapshots.ts";
+import { isAlive } from "./lease.ts";
+import {
+  foreignVolumeOf,
+  isProvisionedFor,
+  isTakenFor,
+  labelsOfRun,
+  nameOfRun,
+  ofAllRuns,
+  runOf,
+  VolumeSnapshotContent,
+} from "./ownership.ts";
+import { pauseMs, type Tools } from "./tools.ts";
+
+export interface RunKey {
+  readonly id: string;
+  readonly namespace: string;
+}
+
+/** What a clean-up has not removed. */
+export interface Remains {
+  /** The objects that have not gone in time. */
+  readonly stuck: readonly Stored<KubeObject>[];
+  /** The claims that stay on purpose, each with the volume that it has bound. */
+  readonly kept: readonly { readonly claim: string; readonly volume: string }[];
+}
+
+type Cleaner = Pick<Tools, "kube" | "clock">;
+
+/** Each UID is in an annotation of its own, so that two commands never overwrite each other. */
+const uidPrefix = "jackdaw-probe/uid-";
+/** A driver that is creating a volume finishes it, even if the claim is deleted meanwhile. */
+const lateVolumeMs = 10_000;
+
+/** The labelled objects in a namespace: those of one run, or of all. */
+async function listOwn(kube: StoredReader, namespace: string, id?: string) {
+  const labels = id === undefined ? ofAllRuns : labelsOfRun(id);
+  const list = async <T extends KubeObject>(kind: Kind<T>) => {
+    const found = await unlessKubeError(kube.list(kind, { namespace, labels }), "notFound");
+    return (found ?? []).filter((object) => runOf(object) !== undefined);
+  };
+  const [pods, claims, snapshots, buckets] = await Promise.all([
+    list(Pod),
+    list(PersistentVolumeClaim),
+    list(VolumeSnapshot),
+    list(ObjectBucketClaim),
+  ]);
+  // a run creates its Lease first, so this later list has the Lease of every living run above
+  return { pods, claims, snapshots, buckets, leases: await list(Lease) };
+}
+
+/** The objects of a run, and what was created for them outside its namespace. */
+async function observeRun(kube: StoredReader, { id, namespace }: RunKey, known: Set<string>) {
+  const own = await listOwn(kube, namespace, id);
+  const [lease] = own.leases;
+  for (const key of Object.keys(lease?.metadata.annotations ?? {}))
+    if (key.startsWith(uidPrefix)) known.add(key.slice(uidPrefix.length));
+  for (const { metadata } of [...own.claims, ...own.snapshots, ...own.buckets])
+    known.add(metadata.uid);
+  const uids = [...known];
+  const all = async <T extends KubeObject>(kind: Kind<T>) =>
+    uids.length === 0 ? [] : ((await unlessKubeError(kube.list(kind), "notFound")) ?? []);
+  const [allVolumes, allContents, allRecords] = await Promise.all([
+    all(PersistentVolume),
+    all(VolumeSnapshotContent),
+    all(ObjectBucket),
+  ]);
+  const bindings = own.claims.map((claim) => ({
+    claim,
+    foreign: foreignVolumeOf(claim, allVolumes),
+  }));
+  return {
+    ...own,
+    lease,
+    uids,
+    claims: bindings.flatMap(({ claim, foreign }) => (foreign === undefined ? [claim] : [])),
+    kept: bindings.flatMap(({ claim, foreign }) =>
+      foreign === undefined ? [] : [{ claim: claim.metadata.name, volume: foreign }],
+    ),
+    volumes: allVolumes.filter((volume) => uids.some((uid) => isProvisionedFor(uid, volume))),
+    contents: allContents.filter((content) => uids.some((uid) => isTakenFor(uid, content))),
+    records: allRecords.filter(({ spec }) => known.has(spec.claimRef?.["uid"] ?? "")),
+  };
+}
+
+type Seen = Awaited<ReturnType<typeof observeRun>>;
+
+const objectsIn = (seen: Seen): Stored<KubeObject>[] => [
+  ...seen.pods,
+  ...seen.claims,
+  ...seen.snapshots,
+  ...seen.buckets,
+  ...seen.volumes,
+  ...seen.contents,
+  ...seen.records,
+];
+
+/** One round of changes. A conflict ends it, and the next round looks again. */
+async function remove({ kube }: Cleaner, { id, namespace }: RunKey, seen: Seen): Promise<void> {
+  const deleteAll = async (kind: Kind, objects: readonly Stored<KubeObject>[]) => {
+    for (const object of objects.filter(({ metadata }) => !metadata.deletionTimestamp)) {
+      // a claim may have bound a volume since it was read
+      const { resourceVersion } = object.metadata;
+      const unchanged = kind === PersistentVolumeClaim ? { resourceVersion } : {};
+      await deleteStored(kube, kind, object, unchanged);
+    }
+  };
+  const handOver = async (kind: Kind, objects: readonly Stored<KubeObject>[], spec: object) => {
+    const labels = labelsOfRun(id);
+    const isLabelled = ({ metadata }: KubeObject) =>
+      Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
+    for (const object of objects.filter((each) => !isLabelled(each))) {
+      const metadata = { resourceVersion: object.metadata.resourceVersion, labels };
+      await kube.mergePatch(kind, keyOf(object), { metadata, spec });
+    }
+  };
+  await deleteAll(Pod, seen.pods);
+  const annotations = Object.fromEntries(seen.uids.map((uid) => [uidPrefix + uid, ""]));
+  const recorded = seen.lease?.metadata.annotations ?? {};
+  if (Object.keys(annotations).some((key) => !(key in recorded))) {
+    const metadata = { namespace, name: nameOfRun(id), labels: labelsOfRun(id), annotations };
+    await (seen.lease === undefined
+      ? kube.create(Lease, { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata })
+      : kube.mergePatch(Lease, keyOf(seen.lease), { metadata: { annotations } }));
+  }
+  await handOver(PersistentVolume, seen.volumes, { persistentVolumeReclaimPolicy: "Delete" });
+  await handOver(VolumeSnapshotContent, seen.contents, { deletionPolicy: "Delete" });
+  await deleteAll(ObjectBucketClaim, seen.buckets);
+  await deleteAll(VolumeSnapshot, seen.snapshots);
+  // a snapshot waits for the claim that restores it, and a volume for its snapshots
+  const hasSnapshots = seen.snapshots.length + seen.contents.length > 0;
+  const due = seen.claims.filter(({ spec }) => !hasSnapshots || spec?.dataSource !== undefined);
+  await deleteAll(PersistentVolumeClaim, due);
+}
+
+/**
+ * Removes the objects of a run, and waits until they and their volumes are gone.
+ *
+ * @throws KubeError
+ */
+export async function cleanUp(tools: Cleaner, run: RunKey, timeoutMs: number): Promise<Remains> {
+  const { kube, clock } = tools;
+  const known = new Set<string>();
+  let quietAt = 0;
+  const round = async () => {
+    const seen = await observeRun(kube, run, known);
+    if (seen.claims.some(({ spec }) => !spec?.volumeName))
+      quietAt = monotonicMs(clock) + lateVolumeMs;
+    await remove(tools, run, seen);
+    return objectsIn(seen).length === 0 && monotonicMs(clock) >= quietAt;
+  };
+  await poll(clock, {
+    look: () => round().catch(unlessPassing),
+    isDone: (isClean) => isClean,
+    pauseMs: (lookMs) => Math.max(pauseMs, lookMs),
+    timeoutMs,
+  });
+  const last = await observeRun(kube, run, known);
+  const stuck = objectsIn(last);
+  if (stuck.length === 0 && last.lease !== undefined) await deleteStored(kube, Lease, last.lease);
+  return { stuck, kept: last.kept };
+}
+
+function unlessPassing(error: unknown): false {
+  const isOvertaken = isKubeError(error, "conflict", "notFound", "alreadyExists");
+  if (isOvertaken || (isKubeError(error) && error.transient)) return false;
+  throw error;
+}
+
+/** An earlier run that has left objects, or one that is under way. */
+export interface OtherRun extends RunKey {
+  readonly isAlive: boolean;
+  /** Each as `Kind name`. */
+  readonly objects: readonly string[];
+}
+
+/**
+ * The runs with objects in these namespaces. It changes nothing, but may watch their Leases for
+ * some seconds.
+ *
+ * @throws KubeError
+ */
+export async function findRuns(
+  tools: Cleaner & Pick<Tools, "say">,
+  namespaces: readonly string[],
+): Promise<OtherRun[]> {
+  const ofNamespace = async (namespace: string) => {
+    const own = await listOwn(tools.kube, namespace);
+    const byRun = Map.groupBy(Object.values(own).flat(), (object) => runOf(object) ?? "");
+    const runs = [...byRun].map(async ([id, objects]) => {
+      const lease = own.leases.find(({ metadata }) => metadata.name === nameOfRun(id));
+      if (lease?.spec?.holderIdentity) tools.say(`Looking whether run ${id} is still alive`);
+      return {
+        id,
+        namespace,
+        isAlive: lease !== undefined && (await isAlive(tools, lease)),
+        objects: objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`),
+      };
+    });
+    return Promise.all(runs);
+  };
+  const [first, ...others] = new Set(namespaces);
+  const found = await Promise.all([
+    first === undefined ? [] : ofNamespace(first),
+    ...others.map((namespace) => unlessKubeError(ofNamespace(namespace), "forbidden")),
+  ]);
+  return found.flatMap((runs = []) => runs);
+}

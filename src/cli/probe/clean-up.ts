@@ -17,6 +17,7 @@ import {
   deleteStored,
   isKubeError,
   type Kind,
+  type KubeErrorCode,
   type KubeObject,
   keyOf,
   Lease,
@@ -65,15 +66,17 @@ const lateVolumeMs = 10_000;
 /** The labelled objects in a namespace: those of one run, or of all. */
 async function listOwn(kube: StoredReader, namespace: string, id?: string) {
   const labels = id === undefined ? ofAllRuns : labelsOfRun(id);
-  const list = async <T extends KubeObject>(kind: Kind<T>) => {
-    const found = await unlessKubeError(kube.list(kind, { namespace, labels }), "notFound");
+  const list = async <T extends KubeObject>(kind: Kind<T>, ...tolerated: KubeErrorCode[]) => {
+    const asking = kube.list(kind, { namespace, labels });
+    const found = await unlessKubeError(asking, "notFound", ...tolerated);
     return (found ?? []).filter((object) => runOf(object) !== undefined);
   };
   const [pods, claims, snapshots, buckets] = await Promise.all([
     list(Pod),
     list(PersistentVolumeClaim),
-    list(VolumeSnapshot),
-    list(ObjectBucketClaim),
+    // a user needs no rights for what the cluster does not use
+    list(VolumeSnapshot, "forbidden"),
+    list(ObjectBucketClaim, "forbidden"),
   ]);
   // a run creates its Lease first, so this later list has the Lease of every living run above
   return { pods, claims, snapshots, buckets, leases: await list(Lease) };
@@ -88,12 +91,15 @@ async function observeRun(kube: StoredReader, { id, namespace }: RunKey, known: 
   for (const { metadata } of [...own.claims, ...own.snapshots, ...own.buckets])
     known.add(metadata.uid);
   const uids = [...known];
-  const all = async <T extends KubeObject>(kind: Kind<T>) =>
-    uids.length === 0 ? [] : ((await unlessKubeError(kube.list(kind), "notFound")) ?? []);
+  const all = async <T extends KubeObject>(kind: Kind<T>, isNeeded: boolean) => {
+    if (uids.length === 0) return [];
+    const tolerated: KubeErrorCode[] = isNeeded ? ["notFound"] : ["notFound", "forbidden"];
+    return (await unlessKubeError(kube.list(kind), ...tolerated)) ?? [];
+  };
   const [allVolumes, allContents, allRecords] = await Promise.all([
-    all(PersistentVolume),
-    all(VolumeSnapshotContent),
-    all(ObjectBucket),
+    all(PersistentVolume, own.claims.length > 0),
+    all(VolumeSnapshotContent, own.snapshots.length > 0),
+    all(ObjectBucket, false),
   ]);
   const bindings = own.claims.map((claim) => ({
     claim,

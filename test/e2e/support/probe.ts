@@ -17,7 +17,7 @@ export interface ProbeOptions {
 export function runProbe(flags: readonly string[], { interrupt, program }: ProbeOptions = {}) {
   const [file = "", ...args] = program ? [program] : [process.execPath, join(top, "dist/main.mjs")];
   const env = { ...process.env, KUBECONFIG: testCluster.kubeconfig };
-  const child = spawn(file, [...args, "probe", "--yes", ...flags], { env });
+  const child = spawn(file, [...args, "probe", "--yes", "--timeout=4m", ...flags], { env });
   let stdout = "";
   let stderr = "";
   child.stdout.on("data", (chunk: Buffer) => (stdout += chunk.toString()));

@@ -1,6 +1,8 @@
-// Kubelets, drivers and Pods for the tests of `jackdaw probe`. They act whenever the command's clock
-// moves.
+// Kubelets, drivers and Pods for the tests of `jackdaw probe`. They act whenever the command's
+// clock moves.
 
+import type { CephCommand } from "../../src/ceph/ceph.ts";
+import type { OsdMap } from "../../src/ceph/commands/osd.ts";
 import { VolumeSnapshotClass } from "../../src/cli/probe/observe.ts";
 import { runOf, VolumeSnapshotContent } from "../../src/cli/probe/ownership.ts";
 import type { Actions, Address, Ask, Reached } from "../../src/cli/probe/program.ts";
@@ -26,6 +28,7 @@ import { applicationScene } from "./application-scene.ts";
 import { defineCrd } from "./define-crd.ts";
 import { namespace, rbd } from "./status-scene.ts";
 
+const approval = "unapproved, only for tests";
 const anything = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 
 /** The kinds of external-snapshotter, with any fields. */
@@ -38,6 +41,7 @@ export async function addSnapshotKinds(kube: Kube): Promise<void> {
     }));
     await kube.create(CustomResourceDefinition, {
       ...definition,
+      metadata: { ...definition.metadata, annotations: { "api-approved.kubernetes.io": approval } },
       spec: { ...definition.spec, versions },
     });
   }
@@ -88,11 +92,17 @@ export async function reclaim(given: Kube): Promise<void> {
   for (const kind of [Pod, PersistentVolumeClaim] as Kind[])
     for (const object of await kube.list(kind))
       if (object.metadata.deletionTimestamp) await letGo(kind, object);
-  const owners = [...(await kube.list(PersistentVolumeClaim)), ...(await kube.list(VolumeSnapshot))];
+  const owners = [
+    ...(await kube.list(PersistentVolumeClaim)),
+    ...(await kube.list(VolumeSnapshot)),
+  ];
   const isGone = (uid: string | undefined) =>
     uid !== undefined && !owners.some(({ metadata }) => metadata.uid === uid);
   for (const volume of await kube.list(PersistentVolume))
-    if (volume.spec?.persistentVolumeReclaimPolicy === "Delete" && isGone(volume.spec.claimRef?.uid))
+    if (
+      volume.spec?.persistentVolumeReclaimPolicy === "Delete" &&
+      isGone(volume.spec.claimRef?.uid)
+    )
       await letGo(PersistentVolume, volume);
   for (const content of await kube.list(VolumeSnapshotContent))
     if (content.spec.deletionPolicy === "Delete" && isGone(content.spec.volumeSnapshotRef.uid))
@@ -128,10 +138,23 @@ export async function drive<T>(
 }
 
 const noFlags: ProbeFlags = {
-  ...{ namespace: undefined, kubeconfig: undefined, context: undefined, output: "json" },
-  ...{ image: undefined, peers: undefined, mounts: undefined, "data-dir": undefined },
-  ...{ speed: false, "no-volumes": false, clean: false, strict: false, "dry-run": false },
-  ...{ timeout: "20s", yes: true, node: undefined, class: undefined },
+  namespace: undefined,
+  kubeconfig: undefined,
+  context: undefined,
+  output: "json",
+  image: undefined,
+  peers: undefined,
+  mounts: undefined,
+  "data-dir": undefined,
+  speed: false,
+  "no-volumes": false,
+  clean: false,
+  strict: false,
+  "dry-run": false,
+  timeout: "20s",
+  yes: true,
+  node: undefined,
+  class: undefined,
 };
 
 type Begun = ReturnType<Actions["begin"]>;
@@ -155,7 +178,13 @@ function answerOf(around: Surroundings, node: string, action: string, request: n
     const { modules, ports, choices } = request as Parameters<Actions["begin"]>[0];
     const openFiles = { soft: 2 ** 20, hard: 2 ** 20 };
     const listening = [...ports, ...choices.slice(0, 1)];
-    return { openFiles, addresses: [], loaded: modules, ports: listening, ...around.describe(node) };
+    return {
+      openFiles,
+      addresses: [],
+      loaded: modules,
+      ports: listening,
+      ...around.describe(node),
+    };
   }
   if (action === "reach") {
     const { peers, ports } = request as Parameters<Actions["reach"]>[0];
@@ -167,7 +196,15 @@ function answerOf(around: Surroundings, node: string, action: string, request: n
   }
   const sync = { count: 50, medianMs: 1, p99Ms: 2 };
   const rates = { writeBytesPerSecond: 2 ** 27, readBytesPerSecond: 2 ** 28 };
-  return { available: [], freeBytes: 80, totalBytes: 100, sync, isSame: true, ...rates, ...around.store };
+  return {
+    available: [],
+    freeBytes: 80,
+    totalBytes: 100,
+    sync,
+    isSame: true,
+    ...rates,
+    ...around.store,
+  };
 }
 
 /** The cluster of `applicationScene`, whose class `block` has a class for snapshots. */
@@ -185,6 +222,17 @@ export async function probeScene() {
     driver: rbd,
     deletionPolicy: "Retain",
     parameters: { clusterID: namespace },
+  });
+  // the simulation gives OSDs no addresses
+  world.ceph.surround(async ({ prefix }: CephCommand, run) => {
+    if (prefix !== "osd dump") return run();
+    const map = (await run()) as OsdMap;
+    const addressOf = (osd: number) => ({ type: "v2", addr: `10.1.0.${osd}:6800`, nonce: 1 });
+    const osds = map.osds.map((each) => ({
+      ...each,
+      public_addrs: { addrvec: [addressOf(each.osd)] },
+    }));
+    return { ...map, osds };
   });
   const clock = createVirtualClock(world.clock.now());
   const around: Surroundings = {
@@ -208,8 +256,8 @@ export async function probeScene() {
     for (const pod of await own(Pod)) {
       seen.pods.set(pod.metadata.uid, pod);
       const status = { phase: "Running", podIP: `10.0.0.${seen.pods.size}` };
-      if (pod.status?.phase !== "Running" && around.starts(pod))
-        await scene.setStatus(Pod, pod, status);
+      if (pod.status?.phase === undefined)
+        await scene.setStatus(Pod, pod, around.starts(pod) ? status : { phase: "Pending" });
     }
     for (const claim of await own(PersistentVolumeClaim)) {
       if (!seen.claims.has(claim.metadata.name)) await around.provision(claim);
@@ -254,7 +302,7 @@ export async function probeScene() {
       const mounting = [...seen.pods.values()].filter(
         ({ spec }) => spec?.volumes?.[0]?.persistentVolumeClaim,
       );
-      return [...new Set(mounting.map(({ spec }) => spec?.nodeName))].sort();
+      return [...new Set(mounting.map(({ spec }) => spec?.nodeName ?? ""))].sort();
     },
     /** The objects that have anything to do with the command. */
     left: async () => {

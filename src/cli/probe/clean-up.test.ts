@@ -35,10 +35,20 @@ const other = { id: "0000bbbb", namespace };
 async function scene() {
   const clock = createVirtualClock();
   const kube = asStored(createFakeKube());
-  await kube.create(Namespace, { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
+  await kube.create(Namespace, {
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name: namespace },
+  });
   await addSnapshotKinds(kube);
   const tools = { kube, clock, say: () => {} };
-  const kinds = [Pod, PersistentVolumeClaim, PersistentVolume, VolumeSnapshot, VolumeSnapshotContent];
+  const kinds = [
+    Pod,
+    PersistentVolumeClaim,
+    PersistentVolume,
+    VolumeSnapshot,
+    VolumeSnapshotContent,
+  ];
   return {
     kube,
     clock,
@@ -83,8 +93,9 @@ describe("the clean-up", () => {
     let claimsBesideContent = 0;
 
     const remains = await clean(async () => {
+      const claims = await kube.list(PersistentVolumeClaim);
       if ((await kube.list(VolumeSnapshotContent)).length > 0)
-        claimsBesideContent = (await kube.list(PersistentVolumeClaim)).length;
+        claimsBesideContent = claims.filter(({ metadata }) => !metadata.deletionTimestamp).length;
       await reclaim(kube);
     });
 
@@ -111,7 +122,11 @@ describe("the clean-up", () => {
   test("leaves a Pod that has taken the name of its own", async () => {
     const { kube, clean } = await scene();
     const metadata = metadataIn(run, "pod");
-    const pod = { apiVersion: "v1", kind: "Pod", spec: { containers: [{ name: "a", image: "a" }] } };
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      spec: { containers: [{ name: "a", image: "a" }] },
+    };
     await kube.create(Pod, { ...pod, metadata });
     const replace = async () => {
       await kube.delete(Pod, metadata);
@@ -158,7 +173,10 @@ describe("the clean-up", () => {
     const claim = await addClaim();
     const binding = () => bind(kube, claim, "photos");
 
-    const { kept } = await clean(undefined, overtaken(kube, "delete", PersistentVolumeClaim, binding));
+    const { kept } = await clean(
+      undefined,
+      overtaken(kube, "delete", PersistentVolumeClaim, binding),
+    );
 
     expect(kept).toHaveLength(1);
   });
@@ -193,7 +211,10 @@ describe("the clean-up", () => {
 
   test.each([
     ["was not created for its snapshot", (uid: string) => ({ name: "nightly", uid })],
-    ["belongs to another snapshot now", (uid: string) => ({ name: `snapcontent-${uid}`, uid: "x" })],
+    [
+      "belongs to another snapshot now",
+      (uid: string) => ({ name: `snapcontent-${uid}`, uid: "x" }),
+    ],
   ])("leaves a content that %s", async (_which, contentOf) => {
     const { kube, addSnapshot, clean, all } = await scene();
     const { name, uid } = contentOf((await addSnapshot()).metadata.uid);
@@ -231,6 +252,7 @@ describe("the clean-up", () => {
 
     expect(first.stuck.map(({ kind }) => kind)).toContain("PersistentVolume");
     expect(second.stuck).toEqual(first.stuck);
+    expect(await kube.list(Lease)).toHaveLength(1);
     await clean();
     expect(await all()).toEqual([]);
   });
@@ -238,14 +260,20 @@ describe("the clean-up", () => {
 
 describe("another run", () => {
   async function removeOthers({ tools, clock, kube }: Awaited<ReturnType<typeof scene>>) {
-    const removing = findRuns(tools, [namespace]).then((runs) => removeDeadRuns(tools, runs, 30_000));
+    const removing = findRuns(tools, [namespace]).then((runs) =>
+      removeDeadRuns(tools, runs, 30_000),
+    );
     await drive(clock, removing, () => reclaim(kube));
   }
 
   test("keeps its objects while it renews its Lease, even with a clock that is a day behind", async () => {
     const here = await scene();
     const { kube, clock, addClaim } = here;
-    const lease = await holdLease({ ...other, kube, clock: { ...clock, now: () => clock.now() - 864e5 } });
+    const lease = await holdLease({
+      ...other,
+      kube,
+      clock: { ...clock, now: () => clock.now() - 864e5 },
+    });
     await bind(kube, await addClaim(metadataIn(other, "c1")));
 
     await removeOthers(here);

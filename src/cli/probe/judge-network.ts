@@ -212,9 +212,23 @@ function clockMarks(plan: Plan, facts: NodeFacts): Mark[] {
   });
 }
 
+/** A node has no partner if `--node` leaves out all nodes with daemons, or if their Pods fail. */
+function lonelyMarks(plan: Plan, facts: NodeFacts): Mark[] {
+  const paired = new Set(peerCalls(facts).flatMap((call) => [nodeOf(call), call.node]));
+  const withDaemons = distinct([
+    ...plan.daemons.flatMap(({ spec }) => spec?.nodeName ?? []),
+    ...plan.nodes.flatMap(({ name, servesCeph }) => (servesCeph ? name : [])),
+  ]);
+  const why = "large packets need a Pod of the probe on another node with a mon or an OSD";
+  return distinct(facts.calls.map(({ from }) => from.node))
+    .filter((node) => !paired.has(node) && withDaemons.some((other) => other !== node))
+    .map((node) => unchecked("network", node, why));
+}
+
 export function judgeNetwork(plan: Plan, facts: NodeFacts): Mark[] {
   return [
     ...packetMarks(plan, facts),
+    ...lonelyMarks(plan, facts),
     ...portMarks(plan, facts),
     ...takenPortMarks(plan, facts),
     ...clockMarks(plan, facts),

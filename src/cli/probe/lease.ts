@@ -8,7 +8,7 @@ import type { Run, Tools } from "./tools.ts";
 
 const renewalMs = 3000;
 /** A Lease that nobody renews for so long belongs to a run that has been killed. */
-export const silenceMs = 20_000;
+const silenceMs = 20_000;
 
 /** A Lease has its times in microseconds. */
 const stampOf = (now: number) => new Date(now).toISOString().replace("Z", "000Z");

@@ -40,7 +40,7 @@ function lifeSeconds({ timeoutMs }: Run, { nodes }: Plan): number {
   return Math.ceil(timeoutMs / 1000) * 4 + nodes.length * 5;
 }
 
-export function podFor(run: Run, plan: Plan, wish: PodWish): Pod {
+function podFor(run: Run, plan: Plan, wish: PodWish): Pod {
   const { purpose, node, volume, isRoot = false } = wish;
   const ofNode = createHash("sha256").update(node).digest("hex").slice(0, 8);
   const seconds = lifeSeconds(run, plan);

@@ -14,7 +14,7 @@ const summariesOf = ({ problems }: Report) =>
   problems.map(({ code, summary }) => `${code}: ${summary}`);
 const reasonsOf = ({ notChecked }: Report) => notChecked.map(({ text }) => text).join("\n");
 const isBetween = (one: string, other: string) => (from: string, to: { node?: string }) =>
-  [from, to.node].sort().join() === `${one},${other}`;
+  [from, to.node ?? ""].sort().join() === `${one},${other}`;
 const timedOut = { failure: "timed out" };
 const onlyNodes = { "no-volumes": true };
 const block = { class: ["block"] };
@@ -45,7 +45,9 @@ describe("a sound cluster", () => {
     for (const spec of specs) {
       expect(spec?.activeDeadlineSeconds).toBeLessThan(200);
       expect(spec?.nodeName).toMatch(/^node/);
-      expect(spec?.containers[0]?.securityContext).toMatchObject({ capabilities: { drop: ["ALL"] } });
+      expect(spec?.containers[0]?.securityContext).toMatchObject({
+        capabilities: { drop: ["ALL"] },
+      });
     }
     const ofHost = specs.flatMap((spec) => {
       const { path, type } = spec?.volumes?.[0]?.hostPath ?? {};
@@ -73,7 +75,10 @@ describe("a sound cluster", () => {
   ])("gets nothing from %s", async (_who, flags, code) => {
     const { run, seen, left } = await probeScene();
 
-    const { exitCode, printed } = await run({ ...flags, output: "text" }, { confirm: async () => false });
+    const { exitCode, printed } = await run(
+      { ...flags, output: "text" },
+      { confirm: async () => false },
+    );
 
     expect(printed).toContain("Claim 1 GiB of StorageClass block");
     expect([exitCode, seen.pods.size, await left()]).toEqual([code, 0, []]);
@@ -112,7 +117,9 @@ describe("the nodes", () => {
     const found = await report(block);
 
     expect(summariesOf(found)).toEqual([
-      expect.stringMatching(/^PortBlocked: Ports? .* of osd.3 on node\d cannot be reached from .*node1$/),
+      expect.stringMatching(
+        /^PortBlocked: Ports? .* of osd.3 on node\d cannot be reached from .*node1$/,
+      ),
     ]);
     expect(mounters()).toEqual(["node2", "node3"]);
   });
@@ -136,9 +143,18 @@ describe("the nodes", () => {
     expect(mounters()).toEqual(["node1", "node3"]);
   });
 
+  test("that have no partner have their network reported as not checked", async () => {
+    const { report } = await probeScene();
+
+    expect(
+      (await report({ ...onlyNodes, node: ["node2"], class: ["block"] })).notChecked,
+    ).toContainEqual(expect.objectContaining({ checks: ["network"], nodes: ["node2"] }));
+  });
+
   test("whose firewall lets only Ceph through have no fault", async () => {
     const { report, around } = await probeScene();
-    around.reach = (_from, to) => (to.node === "node2" ? { ...timedOut, small: undefined as never } : {});
+    around.reach = (_from, to) =>
+      to.node === "node2" ? { ...timedOut, small: undefined as never } : {};
 
     const found = await report({ ...onlyNodes, strict: true });
 
@@ -182,7 +198,7 @@ describe("the nodes", () => {
 
   test("have checks that Pod Security forbids reported as not checked", async () => {
     const { report, kube } = await probeScene();
-    const { create } = kube;
+    const create = kube.create.bind(kube);
     kube.create = (kind, object) =>
       kind.kind === Pod.kind && /hostPath|hostNetwork/.test(JSON.stringify(object))
         ? Promise.reject(new KubeError("forbidden", 'pods "a" is forbidden: violates PodSecurity'))
@@ -223,7 +239,8 @@ describe("a class", () => {
 
   test("is written on the next node if the first cannot mount it", async () => {
     const { report, around } = await probeScene();
-    around.starts = ({ spec }) => !(spec?.nodeName === "node1" && spec.volumes?.[0]?.persistentVolumeClaim);
+    around.starts = ({ spec }) =>
+      !(spec?.nodeName === "node1" && spec.volumes?.[0]?.persistentVolumeClaim);
 
     const found = await report({ class: ["shared"] });
 
@@ -233,7 +250,8 @@ describe("a class", () => {
 
   test("fails if another node reads other data", async () => {
     const { report, around } = await probeScene();
-    around.beforeRequest = (action) => (action === "read" ? { answer: { isSame: false } } : undefined);
+    around.beforeRequest = (action) =>
+      action === "read" ? { answer: { isSame: false } } : undefined;
 
     expect((await report({ class: ["shared"] })).problems).toMatchObject([
       { code: "DataDiffers", nodes: expect.arrayContaining(["node2", "node3"]) },
@@ -258,7 +276,8 @@ describe("a class", () => {
 
   test("gets no claim if a volume becomes available after the plan", async () => {
     const { report, kube, seen } = await probeScene();
-    const confirm = () => kube.create(PersistentVolume, volumeOf("photos", "block")).then(() => true);
+    const confirm = () =>
+      kube.create(PersistentVolume, volumeOf("photos", "block")).then(() => true);
 
     await report(block, { confirm });
 
@@ -315,7 +334,8 @@ describe("a class", () => {
 describe("a run that ends early", () => {
   test("cleans up after Ctrl-C", async () => {
     const { run, around, stop, left, seen } = await probeScene();
-    around.beforeRequest = (action) => void (action === "read" && stop.abort(new Error("got SIGINT")));
+    around.beforeRequest = (action) =>
+      void (action === "read" && stop.abort(new Error("got SIGINT")));
 
     expect((await run()).exitCode).toBe(1);
 

@@ -24,8 +24,10 @@ const askHere = askBy(
     }),
 );
 
-const ask = <Action extends keyof Actions>(action: Action, request: Parameters<Actions[Action]>[0]) =>
-  askHere({ namespace: "any", name: "any" }, action, request, new AbortController().signal);
+const ask = <Action extends keyof Actions>(
+  action: Action,
+  request: Parameters<Actions[Action]>[0],
+) => askHere({ namespace: "any", name: "any" }, action, request, new AbortController().signal);
 
 async function serve(onCall: (socket: Socket) => void) {
   const server = createServer((socket) => onCall(socket.on("error", () => {})));
@@ -42,16 +44,29 @@ afterAll(() => {
 (hasPython && process.platform === "linux" ? describe : describe.skip)("the Pods' program", () => {
   test("listens on the first free port, and answers small and large packets with the token", async () => {
     const taken = await serve(() => {});
-    const request = { host, token, modules: ["none"], ports: [], choices: [taken.port, 0], seconds: 20 };
+    const request = {
+      host,
+      token,
+      modules: ["none"],
+      ports: [],
+      choices: [taken.port, 0],
+      seconds: 20,
+    };
     const begun = (await ask("begin", request)).answer;
     const peers = (begun?.ports ?? []).map((port) => ({ host, port }));
 
     const [right, wrong] = await Promise.all(
-      [token, "0000bbbb"].map((each) => ask("reach", { token: each, peers, ports: [], seconds: 10 })),
+      [token, "0000bbbb"].map((each) =>
+        ask("reach", { token: each, peers, ports: [], seconds: 10 }),
+      ),
     );
 
     expect(begun).toMatchObject({ loaded: [], addresses: expect.arrayContaining([host]) });
-    const small = { roundTripMs: expect.any(Number), aheadMs: expect.any(Number), mtu: expect.any(Number) };
+    const small = {
+      roundTripMs: expect.any(Number),
+      aheadMs: expect.any(Number),
+      mtu: expect.any(Number),
+    };
     expect(right?.answer?.peers).toEqual([{ small }]);
     expect(wrong?.answer?.peers).toEqual([{ failure: expect.any(String), isRefused: false }]);
   });
@@ -81,7 +96,10 @@ afterAll(() => {
   test("finds modules that are compressed or built in, but not those that are only needed", async () => {
     const own = join(folder, "modules", release());
     mkdirSync(own, { recursive: true });
-    writeFileSync(join(own, "modules.dep"), "kernel/drivers/block/rbd.ko.zst: kernel/ceph.ko.zst\n");
+    writeFileSync(
+      join(own, "modules.dep"),
+      "kernel/drivers/block/rbd.ko.zst: kernel/ceph.ko.zst\n",
+    );
     writeFileSync(join(own, "modules.builtin"), "kernel/drivers/md/dm-crypt.ko\n");
     const request = { folder: join(folder, "modules"), modules: ["rbd", "ceph", "dm_crypt"] };
 

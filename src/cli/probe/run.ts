@@ -41,7 +41,7 @@ function readCount(flag: string, text: string): number {
 }
 
 /** @throws SettingsError */
-export function readChoices(flags: ProbeFlags): Choices {
+function readChoices(flags: ProbeFlags): Choices {
   const { image, speed, "no-volumes": skipsVolumes, "data-dir": dataDir = "/var/lib/rook" } = flags;
   if (speed && skipsVolumes)
     throw new SettingsError("--speed measures volumes; leave out either it or --no-volumes");

@@ -31,7 +31,7 @@ function isInTopology({ allowedTopologies = [] }: WithTopology, { node }: Planne
 }
 
 /** The part of the names of a class's objects that follows the run's. */
-export const suffixOf = (plan: Plan, planned: PlannedClass): string =>
+const suffixOf = (plan: Plan, planned: PlannedClass): string =>
   `c${plan.classes.indexOf(planned) + 1}`;
 
 /**

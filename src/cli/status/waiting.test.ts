@@ -59,6 +59,7 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
       detail: expect.stringMatching(/neither a lost node nor a restart: .* renews its Lease/),
     });
     expect(remediesOf(status)).toContain("MTU");
+    expect(status.problems[0]?.remedy.at(-1)?.commands).toEqual(["jackdaw probe --no-volumes"]);
   });
 
   test.each([

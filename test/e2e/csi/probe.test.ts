@@ -65,6 +65,7 @@ async function expectNothingLeft(): Promise<void> {
   };
   // a mgr empties the trash of images
   await eventually("Ceph has nothing of the probe", isEmpty, { seconds: 90, everyMs: 5000 });
+  process.stdout.write("Neither Kubernetes nor Ceph has anything of the probe.\n");
 }
 
 beforeAll(async () => {
@@ -105,7 +106,9 @@ test("volumes pass between two nodes, beside a static volume of the same class",
 
   const report = await probeReport([...onGuests, "--class=ceph-block", "--class=ceph-filesystem"]);
 
-  expect(report).toMatchObject({ exitCode: 0, problems: [], notChecked: [], notes: [] });
+  expect(report).toMatchObject({ exitCode: 0, problems: [], notes: [] });
+  // the node with the daemons is left out
+  expect(report.notChecked).toMatchObject([{ checks: ["network"] }]);
   expect(verdictsOf(report, "ceph-block")).toEqual(withSnapshot);
   expect(verdictsOf(report, "ceph-filesystem")).toEqual(withSnapshot);
   for (const name of guests)
@@ -122,10 +125,11 @@ test("it finds a wrong pool, and the node without driver and modules; it skips a
   const report = await probeReport(["--speed", ...classes.map((name) => `--class=${name}`)]);
 
   const faults = report.problems.filter(({ severity }) => severity === "fault");
-  expect(faults.map(({ code, nodes, classes }) => [code, ...nodes, ...classes]).sort()).toEqual([
-    ["DriverNotOnNode", "node1"],
-    ["KernelModuleMissing", "node1"],
-    ["PoolMissing", "wrong-pool"],
+  const lines = faults.map(({ code, nodes, classes }) => [code, ...nodes, ...classes].join(" "));
+  expect(lines.sort()).toEqual([
+    "DriverNotOnNode node1",
+    "KernelModuleMissing node1",
+    "PoolMissing wrong-pool",
   ]);
   expect(report.notChecked).toMatchObject([
     { classes: ["ceph-block"], text: "a claim could bind the existing PersistentVolume static" },

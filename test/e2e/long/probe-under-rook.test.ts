@@ -41,3 +41,19 @@ test("the probe has no finding, and leaves nothing", async () => {
     expect(verdictsOf(report, `node${node}`)).toMatchObject({ network: "ok", ports: "ok" });
   expect(await leftByProbe()).toEqual([]);
 }, 300_000);
+
+test("the capacity has usable space", async () => {
+  const hasRoom = async () => {
+    const { groups } = JSON.parse(await jackdaw("capacity", "-o", "json")) as {
+      groups: { pools: { roomBytes: number }[] }[];
+    };
+    expect(groups[0]?.pools[0]?.roomBytes).toBeGreaterThan(2 ** 30);
+  };
+  // the mgr creates the first pool once there are three OSDs
+  await eventually("a pool has room", hasRoom, { seconds: 90, everyMs: 5000 });
+
+  const text = await jackdaw("capacity");
+
+  process.stdout.write(text);
+  expect(text).toMatch(/\d GiB/);
+}, 300_000);

@@ -12,8 +12,9 @@ import { testCluster } from "../support/test-cluster.ts";
 const minutes = 60_000;
 const nodes = [1, 2, 3];
 const addressOf = async (node: number) =>
-  /(?<=inet )[\d.]+/.exec(await testCluster.exec(node, "ip", "-4", "address", "show", "eth0"))?.[0] ??
-  "";
+  /(?<=inet )[\d.]+/.exec(
+    await testCluster.exec(node, "ip", "-4", "address", "show", "eth0"),
+  )?.[0] ?? "";
 
 /** Lets a node drop the packets of a rule of iptables during `act`. */
 async function whileDropping<T>(node: number, rule: readonly string[], act: () => Promise<T>) {
@@ -140,11 +141,15 @@ describe("with Ceph", () => {
         kubectl(["label", "--overwrite", "namespace", namespace, `${level}=${value}`]);
       await label("restricted");
 
-      const report = await probeReport().finally(() => label("privileged"));
+      const report = await probeReport().catch(async (error: unknown) => {
+        await label("privileged");
+        throw error;
+      });
+      await label("privileged");
 
       expect(report.problems).toEqual([]);
       expect(verdictsOf(report, "node2")).toMatchObject({ network: "unchecked" });
-      expect(report.notChecked[0]?.text).toContain("PodSecurity");
+      expect(JSON.stringify(report.notChecked)).toContain("PodSecurity");
       // the Pod on the operator's network needs no privilege
       expect(report.state).toBe("passed");
     },
@@ -155,11 +160,9 @@ describe("with Ceph", () => {
   test(
     "it names the two nodes between which large packets are lost",
     async () => {
-      const from = async (node: number) => [
-        ...["--source", await addressOf(node)],
-        ...["-m", "length", "--length", "1201:65535"],
-      ];
-      const [of2, of3] = [await from(2), await from(3)];
+      const large = ["-m", "length", "--length", "1201:65535"];
+      const of2 = ["--source", await addressOf(2), ...large];
+      const of3 = ["--source", await addressOf(3), ...large];
 
       const report = await whileDropping(2, of3, () => whileDropping(3, of2, probeReport));
 

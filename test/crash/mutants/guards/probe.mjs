@@ -38,7 +38,12 @@ export const mutants = [
       ";",
     ],
     ["probe-trusts-an-old-list", "which the list lacks", "?? (named || undefined)", ""],
-    ["probe-takes-any-content", "was not created for its snapshot", "return isNamedForIt &&", "return"],
+    [
+      "probe-takes-any-content",
+      "was not created for its snapshot",
+      "return isNamedForIt &&",
+      "return",
+    ],
     [
       "probe-takes-a-content-of-another-snapshot",
       "belongs to another snapshot",
@@ -83,7 +88,12 @@ export const mutants = [
       "seen.snapshots.length + seen.contents.length > 0",
       "false",
     ],
-    ["probe-misses-a-late-volume", "after the claim has gone", "&& monotonicMs(clock) >= quietAt", ""],
+    [
+      "probe-misses-a-late-volume",
+      "after the claim has gone",
+      "&& monotonicMs(clock) >= quietAt",
+      "",
+    ],
     ["probe-forgets-a-stuck-volume", "keeps the Lease", "stuck.length === 0 &&", ""],
   ]),
   ...ofCleanUp("lease.ts", [
@@ -117,7 +127,12 @@ export const mutants = [
     ],
   ]),
   ...ofRun("plan.ts", [
-    ["probe-claims-beside-an-available-volume", "skipped and named", "if (free.length === 0)", "if (true)"],
+    [
+      "probe-claims-beside-an-available-volume",
+      "skipped and named",
+      "if (free.length === 0)",
+      "if (true)",
+    ],
     ["probe-claims-an-existing-bucket", "with bucketName", "if (shared)", "if (false)"],
     ["probe-claims-in-a-full-cluster", "nearly full", "if (full !== undefined)", "if (false)"],
     [
@@ -126,15 +141,15 @@ export const mutants = [
       'return "Ceph has not said how full it is";',
       "return undefined;",
     ],
-    [
-      "probe-listens-beside-another-ceph",
-      "leave its ports alone",
-      "clusters?.length === 0 &&",
-      "",
-    ],
+    ["probe-listens-beside-another-ceph", "leave its ports alone", "clusters?.length === 0 &&", ""],
   ]),
   ...ofRun("try-classes.ts", [
-    ["probe-mounts-despite-the-network", "are named, and mount nothing", "!cutOff.has(node.name) &&", ""],
+    [
+      "probe-mounts-despite-the-network",
+      "are named, and mount nothing",
+      "!cutOff.has(node.name) &&",
+      "",
+    ],
   ]),
   ...ofRun("judge-network.ts", [
     [

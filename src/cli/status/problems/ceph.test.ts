@@ -198,7 +198,10 @@ test("an OSD whose Pod is ready becomes a fault if Ceph misses it for minutes, a
   expect(status.problems).toMatchObject([
     { severity: "fault", evidence: [expect.stringMatching(/^osd\.2: node node2, Pod /)] },
   ]);
-  expect(commandsOf(status)).toEqual([expect.stringContaining("logs rook-ceph-osd-2-")]);
+  expect(commandsOf(status)).toEqual([
+    expect.stringContaining("logs rook-ceph-osd-2-"),
+    "jackdaw probe --no-volumes",
+  ]);
 });
 
 test("a rank in replay is progress at first, and then an outage of its claims", async () => {

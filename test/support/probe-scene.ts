@@ -191,7 +191,7 @@ function answerOf(around: Surroundings, node: string, action: string, request: n
     const small = { roundTripMs: 0.2, aheadMs: 0, mtu: 1500 };
     return {
       peers: peers.map((to) => ({ small, ...around.reach(node, to) })),
-      ports: ports.map((to) => ("daemon" in to ? around.reach(node, { ...to, node: "" }) : {})),
+      ports: ports.map((to) => around.reach(node, { ...to, node: "" })),
     };
   }
   const sync = { count: 50, medianMs: 1, p99Ms: 2 };

@@ -7,8 +7,8 @@ import {
 import { CephObjectZone } from "../api/ceph-object-zone/ceph-object-zone.ts";
 import { getIfInstalled } from "../api/if-installed.ts";
 import type { Ceph, S3Keys } from "../ceph/ceph.ts";
-import { createKey, type RgwPeriod, type RgwSite } from "../ceph/commands/rgw.ts";
-import { askGateway } from "../ceph/gateway/gateway.ts";
+import { createKey, type RgwSite } from "../ceph/commands/rgw.ts";
+import { periodOfGateway } from "../ceph/gateway/period.ts";
 import { putKey } from "../ceph/gateway/users.ts";
 import { type KubeReader, namespaceOf } from "../kube/index.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
@@ -35,12 +35,7 @@ export async function findKeyRoute(
   if (isExternal(store)) return { type: "requestLine", because: "external" };
   const site = await siteOf(kube, store);
   if (site === undefined) return undefined;
-  const period = await askGateway<RgwPeriod>(ceph, gateway, {
-    prefix: "rgw period get",
-    method: "GET",
-    path: "/admin/realm/period",
-    parameters: { realm_name: site.realm },
-  });
+  const period = await periodOfGateway(ceph, gateway, site.realm);
   const zone = period.period_map.zonegroups
     .flatMap(({ zones }) => zones)
     .find(({ name }) => name === site.zone);

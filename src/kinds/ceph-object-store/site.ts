@@ -21,7 +21,7 @@ import {
   radosgwAdmin,
   setZoneGroup,
 } from "../../ceph/commands/rgw.ts";
-import { askGateway } from "../../ceph/gateway/gateway.ts";
+import { periodOfGateway } from "../../ceph/gateway/period.ts";
 import type { KubeReader } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
@@ -193,14 +193,8 @@ async function periodByGateway(
   admin: AdminOps | undefined,
 ): Promise<RgwPeriod | undefined> {
   if (admin === undefined) return undefined;
-  const request = {
-    prefix: "rgw period get",
-    method: "GET",
-    path: "/admin/realm/period",
-    parameters: { realm_name: realm },
-  } as const;
   const result = await attempt(
-    askGateway<RgwPeriod>(ceph, admin.gateway, { ...request, timeoutMs: patienceMs }),
+    periodOfGateway(ceph, admin.gateway, realm, { timeoutMs: patienceMs }),
   );
   return "answer" in result ? result.answer : undefined;
 }

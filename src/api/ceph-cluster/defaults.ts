@@ -71,7 +71,10 @@ export interface NormalizedClusterSpec {
     /** Whether the Prometheus Operator gets ServiceMonitors. */
     enabled: boolean;
     metricsDisabled: boolean;
+    /** The port of the Service. */
     port: number;
+    /** The port on which the mgrs listen. */
+    mgrPort: number;
     interval: string | undefined;
     exporter: {
       hostNetwork: boolean;
@@ -248,7 +251,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
     dashboard: {
       enabled: dashboard?.enabled ?? false,
       ssl,
-      ...dashboardPorts(spec),
+      ...mgrPorts(dashboard?.port, ssl ? 8443 : 7000, spec.monitoring?.port),
       sslCertificateRef: dashboard?.sslCertificateRef ?? "",
       urlPrefix: dashboard?.urlPrefix ?? "",
       prometheus: {
@@ -256,7 +259,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
         isVerified: dashboard?.prometheusEndpointSSLVerify ?? false,
       },
     },
-    monitoring: monitoringOf(monitoring ?? {}, networkOf(network ?? {})),
+    monitoring: monitoringOf(monitoring ?? {}, networkOf(network ?? {}), dashboard),
     crashCollector: {
       disable: spec.crashCollector?.disable ?? false,
       daysToRetain: spec.crashCollector?.daysToRetain ?? 0,
@@ -312,11 +315,12 @@ function monitoringOf(
     exporter,
   }: NonNullable<CephClusterSpec["monitoring"]>,
   { hostNetwork }: NormalizedNetwork,
+  dashboard: CephClusterSpec["dashboard"],
 ): NormalizedClusterSpec["monitoring"] {
   return {
     enabled: enabled ?? false,
     metricsDisabled: metricsDisabled ?? false,
-    port: port || 9283,
+    ...mgrPorts(port, 9283, dashboard?.port),
     interval: secondsOf(interval),
     exporter: {
       hostNetwork: exporter?.hostNetwork ?? hostNetwork,
@@ -493,15 +497,16 @@ function setOnes(
 }
 
 /**
- * The mgrs run as the user ceph, which usually may not bind a port below 1024. As in Rook, only the
- * Service gets such a port, and the mgrs keep the default one unless their metrics use it.
+ * The ports of the dashboard or of the metrics. The mgrs run as the user ceph, which usually may
+ * not bind a port below 1024. Only the Service gets such a port, as Rook does for the dashboard,
+ * and the mgrs keep the `usual` one unless their other module has `taken` it.
  */
-function dashboardPorts({ dashboard, monitoring }: CephClusterSpec): {
-  port: number;
-  mgrPort: number;
-} {
-  const usual = dashboard?.ssl === true ? 8443 : 7000;
-  const port = dashboard?.port || usual;
-  const isOnlyOfService = port < 1024 && monitoring?.port !== usual;
+function mgrPorts(
+  given: number | undefined,
+  usual: number,
+  taken: number | undefined,
+): { port: number; mgrPort: number } {
+  const port = given || usual;
+  const isOnlyOfService = port < 1024 && taken !== usual;
   return { port, mgrPort: isOnlyOfService ? usual : port };
 }

@@ -23,7 +23,7 @@ import { isOverrideUnreadable } from "../../reconcile/cluster/cluster-hazards.ts
 import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { actOf } from "../../reconcile/pass/pass.ts";
-import { withPresentDashboardPort } from "./mgr/dashboard-port.ts";
+import { withPresentLowPorts } from "./mgr/low-ports.ts";
 import type { Act } from "./pass/act.ts";
 import { namedByLabel } from "./pass/named-by-label.ts";
 import { apps } from "./pass/names.ts";
@@ -96,7 +96,7 @@ export async function observe(
   let restarts: Promise<string | undefined> | undefined;
   const world = ceph === undefined ? seen : { ...seen, ceph };
   return {
-    world: { ...world, context: { ...world.context, spec: withPresentDashboardPort(world) } },
+    world: { ...world, context: { ...world.context, spec: withPresentLowPorts(world) } },
     act: {
       ...act,
       restarts: () => (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY)),

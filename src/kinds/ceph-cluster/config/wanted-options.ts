@@ -67,8 +67,8 @@ export function wantedOptions(
   const wantOfModule = (name: string, value: string) =>
     add({ section: "mgr", name: `mgr/${name}`, value, mayLackModule: true });
   for (const [name, value] of connectionOptions(spec.network)) want("global", name, value);
-  if (!spec.monitoring.metricsDisabled && spec.monitoring.port !== 9283)
-    wantOfModule("prometheus/server_port", String(spec.monitoring.port));
+  if (!spec.monitoring.metricsDisabled && spec.monitoring.mgrPort !== 9283)
+    wantOfModule("prometheus/server_port", String(spec.monitoring.mgrPort));
   if (!spec.monitoring.metricsDisabled && hasExporter === false) add(countersOfMgrs);
   if (spec.monitoring.interval !== undefined)
     wantOfModule("prometheus/scrape_interval", spec.monitoring.interval);

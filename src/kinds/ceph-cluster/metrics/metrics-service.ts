@@ -14,6 +14,8 @@ export interface MetricsSource {
   readonly isExternal?: boolean;
   readonly portName: string;
   readonly port: number;
+  /** The port of the Pods, if it is another. */
+  readonly targetPort?: number;
   /** The user's labels for the ServiceMonitor. */
   readonly monitorLabels: Readonly<Record<string, string>>;
 }
@@ -29,7 +31,7 @@ export function isMonitored(service: Service | undefined): boolean {
 /** The Service through which Prometheus scrapes the source. */
 export function metricsService(
   context: BuildContext,
-  { app, podLabels, isExternal, portName, port }: MetricsSource,
+  { app, podLabels, isExternal, portName, port, targetPort = port }: MetricsSource,
 ): Service {
   const { enabled, metricsDisabled } = context.spec.monitoring;
   const labels = appLabels(app, context.namespace);
@@ -43,7 +45,7 @@ export function metricsService(
     spec: {
       ...anyFamily,
       ...(isExternal ? {} : { selector: { ...labels, ...podLabels } }),
-      ports: [{ name: portName, port, protocol: "TCP", targetPort: port }],
+      ports: [{ name: portName, port, protocol: "TCP", targetPort }],
     },
   };
 }

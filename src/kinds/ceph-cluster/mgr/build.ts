@@ -60,7 +60,7 @@ export function mgrDeployment(
     podLabels: spec.mgr.count === 1 ? { [mgrRoleLabel]: "active" } : {},
     annotations: spec.monitoring.metricsDisabled
       ? {}
-      : scrapeAnnotations(settings, spec.monitoring.port),
+      : scrapeAnnotations(settings, spec.monitoring.mgrPort),
     settings,
     probes: {
       livenessProbe: spec.healthCheck.livenessProbe.mgr,
@@ -111,7 +111,7 @@ export function mgrDeployment(
       ],
       ports: [
         { name: "mgr", containerPort: 6800, protocol: "TCP" },
-        { name: "http-metrics", containerPort: spec.monitoring.port, protocol: "TCP" },
+        { name: "http-metrics", containerPort: spec.monitoring.mgrPort, protocol: "TCP" },
         { name: "dashboard", containerPort: spec.dashboard.mgrPort, protocol: "TCP" },
       ],
       volumeMounts: [
@@ -130,6 +130,7 @@ export function mgrMetrics(context: BuildContext): MetricsSource {
     podLabels: { [mgrRoleLabel]: "active" },
     portName: "http-metrics",
     port: context.spec.monitoring.port,
+    targetPort: context.spec.monitoring.mgrPort,
     monitorLabels: userMetadata(context, "monitoring").labels,
   };
 }

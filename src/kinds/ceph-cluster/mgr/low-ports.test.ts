@@ -3,9 +3,9 @@ import { createSettledWorld, type TestWorld } from "../../../../test/support/tes
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
-import { Service } from "../../../kube/index.ts";
+import { Deployment, Service } from "../../../kube/index.ts";
 import type { World } from "../pass/world.ts";
-import { withPresentDashboardPort } from "./dashboard-port.ts";
+import { withPresentLowPorts } from "./low-ports.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const dashboard = { enabled: true, ssl: true, port: 443 };
@@ -46,9 +46,9 @@ test("mgrs that already listen on such a port keep it", async () => {
   });
 });
 
-const mgrWith = (containerPort: number) => ({
+const mgrWith = (containerPort: number, name = "dashboard") => ({
   metadata: { labels: { app: "rook-ceph-mgr" } },
-  spec: { template: { spec: { containers: [{ ports: [{ name: "dashboard", containerPort }] }] } } },
+  spec: { template: { spec: { containers: [{ ports: [{ name, containerPort }] }] } } },
 });
 const denied =
   "Module 'dashboard' has failed: No socket could be created -- (('127.0.0.1', 443): [Errno 13] Permission denied)";
@@ -62,9 +62,33 @@ test.each([
   const checks = message === undefined ? {} : { MGR_MODULE_ERROR: { summary: { message } } };
   const world = {
     context: { spec: withDefaults({ dashboard }) },
-    deployments: ports.map(mgrWith),
+    deployments: ports.map((port) => mgrWith(port)),
     ceph: { status: { health: { checks } } },
   } as unknown as World;
 
-  expect(withPresentDashboardPort(world).dashboard.mgrPort).toBe(expected);
+  expect(withPresentLowPorts(world).dashboard.mgrPort).toBe(expected);
+});
+
+test("only the Service of the metrics gets a port below 1024, and Prometheus is sent to the mgrs' own", async () => {
+  const { kube, ceph } = await createSettledWorld({ devices, spec: { monitoring: { port: 80 } } });
+
+  const service = await kube.get(Service, { namespace, name: "rook-ceph-mgr" });
+  const mgr = await kube.get(Deployment, { namespace, name: "rook-ceph-mgr-a" });
+  expect(service?.spec?.ports).toMatchObject([{ port: 80, targetPort: 9283 }]);
+  expect(mgr?.spec?.template.metadata?.annotations?.["prometheus.io/port"]).toBe("9283");
+  expect((await clusterStatus(ceph.admin())).mgrmap.services["prometheus"]).toContain(":9283/");
+});
+
+test.each([
+  ["Ceph reports nothing", "", 80],
+  ["the dashboard may not bind its own", denied, 80],
+  ["their module may not bind it", denied.replace("dashboard", "prometheus"), 9283],
+])("mgrs with metrics on the port 80, while %s", (_what, message, expected) => {
+  const world = {
+    context: { spec: withDefaults({ monitoring: { port: 80 } }) },
+    deployments: [mgrWith(80, "http-metrics")],
+    ceph: { status: { health: { checks: { MGR_MODULE_ERROR: { summary: { message } } } } } },
+  } as unknown as World;
+
+  expect(withPresentLowPorts(world).monitoring.mgrPort).toBe(expected);
 });

@@ -69,6 +69,19 @@ test("in a zone that is not the master, the key goes through RGW, and the status
   expect([secretsOf("ann"), requestsWith(secretKey).length]).toEqual([[secretKey], 1]);
 });
 
+test("there, a revoked key gets its last secret in a request line, and the status says so", async () => {
+  const { createAnn, changePeriod, secretsOf, requestsWith, addUser, data, pass } = await start();
+  changePeriod({ master_zone: "another" });
+  await createAnn();
+  const ann = data.users.get("ann");
+  const former = { user: "ann", access_key: "FORMER", secret_key: "known" };
+  addUser("ann", { ...ann, keys: [...(ann?.keys ?? []), former] });
+
+  expect(await pass(User, "ann")).toContain("the last secret of a key that it revokes");
+  expect(secretsOf("ann")).toEqual([secretKey]);
+  expect(requestsWith("FORMER").map((each) => "secret-key" in each)).toEqual([true, false]);
+});
+
 test("no key is sent while it is unknown whether the zone is the master", async () => {
   const { createAnn, changePeriod, secretsOf } = await start();
   changePeriod({ period_map: { zonegroups: [] } });

@@ -114,29 +114,47 @@ export function isReservedUser(user: RgwUser, { keys }: Gateway): boolean {
   return isReservedUid(user.user_id) || isOfRealm || hasKeys(user, keys);
 }
 
+/** Keys that a user loses. */
+interface Revocation {
+  readonly uid: string;
+  readonly keys: readonly S3Keys[];
+}
+
 /**
- * Makes keys of a user invalid in all zones. A zone does not forward the removal of a key to the
- * master zone, but it forwards a new secret, so that comes first. The secret follows from the
- * operator's and from `holder`, the UID of the object that loses the keys: a key that the master
- * zone copies back is then recognised, and not changed there again.
+ * Makes keys of a user invalid in all zones, and sends no secret. A zone does not forward the
+ * removal of a key to the master zone, but it forwards the request for a new secret, so that comes
+ * first. The master zone may then copy the key back, with a secret that nobody has been given.
  */
 export async function revokeKeys(
   permit: Permit,
   { store, gateway }: ReachedStore,
-  {
-    uid,
-    keys,
-    holder,
-  }: { readonly uid: string; readonly keys: readonly S3Keys[]; readonly holder: string },
+  { uid, keys }: Revocation,
 ): Promise<void> {
   const mayHaveMaster = joinedZoneOf(store) !== undefined || isExternal(store);
+  for (const { accessKey } of keys) {
+    if (mayHaveMaster) await putKey(permit, gateway, uid, { accessKey });
+    await removeKey(permit, gateway, uid, accessKey);
+  }
+}
+
+/**
+ * Like `revokeKeys`, for keys that each pass revokes again when a master zone has copied them back.
+ * Each generated secret would change the master zone, and start the next copy. So the new secret
+ * follows from the operator's and from `holder`, the UID of the object that loses the keys, and a
+ * key that has it is only removed here. RGW writes that secret to its log; the caller must say so.
+ */
+export async function revokeReturningKeys(
+  permit: Permit,
+  { gateway }: ReachedStore,
+  { uid, keys, holder }: Revocation & { readonly holder: string },
+): Promise<void> {
   for (const { accessKey, secretKey } of keys) {
-    const unknown = createHmac("sha256", gateway.keys.secretKey)
+    const derived = createHmac("sha256", gateway.keys.secretKey)
       .update(`${holder} ${accessKey}`)
       .digest()
       .toString("hex", 0, 20);
-    if (mayHaveMaster && secretKey !== unknown)
-      await putKey(permit, gateway, uid, { accessKey, secretKey: unknown });
+    if (secretKey !== derived)
+      await putKey(permit, gateway, uid, { accessKey, secretKey: derived });
     await removeKey(permit, gateway, uid, accessKey);
   }
 }

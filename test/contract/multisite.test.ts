@@ -4,6 +4,7 @@ import { findGateway } from "../../src/rgw/find-gateway.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
 import { store } from "../support/notification-objects.ts";
 import { createTestWorld } from "../support/test-world.ts";
+import { bucketContract } from "./guards/buckets.ts";
 import { notificationContract, type ObjectSubject, periodContract } from "./multisite-contract.ts";
 
 describe.each([
@@ -29,6 +30,7 @@ describe.each([
     subject = { ceph: world.ceph.admin(), gateway };
   });
 
+  bucketContract(() => subject);
   notificationContract(major, () => subject);
   periodContract(major, () => subject);
 });

@@ -220,22 +220,25 @@ export async function changeCaps(
 }
 
 /**
- * Adds a key, or replaces the secret of one; RGW generates it if `keys` is missing. Refused with
- * `KeyExists` if another user has it. It is sent as a change of the user, because a zone forwards
- * only those to the master zone, and keeps requests for `?key` to itself.
+ * Adds a key, or replaces the secret of one. RGW generates the secret if `keys` has none, and the
+ * whole key without `keys`. Refused with `KeyExists` if another user has it. It is sent as a change
+ * of the user, because a zone forwards only those to the master zone, and keeps requests for `?key`
+ * to itself.
  *
- * RGW writes given `keys` to its log, so use `createKey` wherever that works.
+ * RGW writes a given secret to its log, so use `createKey` wherever that works.
  */
 export async function putKey(
   ceph: Ceph,
   gateway: Gateway,
   uid: string,
-  keys?: S3Keys,
+  keys?: { readonly accessKey: string; readonly secretKey?: string },
 ): Promise<void> {
-  const given =
-    keys === undefined
+  const given = {
+    ...(keys !== undefined && { "access-key": keys.accessKey }),
+    ...(keys?.secretKey === undefined
       ? { "generate-key": true }
-      : { "access-key": keys.accessKey, "secret-key": keys.secretKey };
+      : { "secret-key": keys.secretKey }),
+  };
   const parameters = { uid, "key-type": "s3", ...given };
   await askAdminOps(ceph, gateway, {
     prefix: "rgw key put",

@@ -53,7 +53,7 @@ export function explainStoreUser(fact: StoreUserFact): string {
       return "an administrator has deactivated all keys of the user, so RGW refuses the one in its Secret; activate one, or add another";
     case "keysInLog": {
       const store = fact.because === "external" ? "is external" : "does not serve the master zone";
-      return `the store ${store}, so the operator sends the secret keys of spec.keys in a request line, which RGW logs; set debug_rgw_access to 0 for all RGWs of the realm before you add a key, or remove spec.keys`;
+      return `the store ${store}, so the operator sends the secret keys of spec.keys in a request line, which RGW logs, and likewise the last secret of a key that it revokes; set debug_rgw_access to 0 for all RGWs of the realm before you add or remove a key, or remove spec.keys`;
     }
     case "keyWithSpace":
       return "a secret key in spec.keys contains a space, so it is on the command line of radosgw-admin while the operator sets it; use a key without spaces";

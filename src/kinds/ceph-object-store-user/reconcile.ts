@@ -45,6 +45,7 @@ import {
   labelValue,
   markAsFound,
   revokeKeys,
+  revokeReturningKeys,
   userSecret,
 } from "../../rgw/store-users.ts";
 import { capabilityChanges, wantedUser } from "./decide.ts";
@@ -128,9 +129,7 @@ export async function reconcileStoreUser(
   )
     return {};
   if (wanted.hasKey) return { info: { ...info, ...placed } };
-  await run("former keys", () =>
-    removeOtherKeys(world, act, reached, { user, wanted: given.keys }),
-  );
+  await run("former keys", () => removeOtherKeys(world, act, reached, { user, given }));
   return { info: { ...info, ...placed }, keys: given.secrets };
 }
 
@@ -254,6 +253,8 @@ async function ensurePlacement(
 interface GivenKeys {
   readonly keys: readonly S3Keys[];
   readonly secrets: NonNullable<OwnStatus<CephObjectStoreUser>["keys"]>;
+  /** Whether they travel in the line of a request, which the status then says. */
+  readonly areLogged?: boolean;
 }
 
 /** Gives the user the keys in `spec.keys`, once all of them can be read. */
@@ -289,7 +290,11 @@ async function ensureGivenKeys(
   }
   for (const each of missing)
     await setGivenKey(act.ceph, reached, route, { uid: name, keys: each });
-  return { outcome, found, remarks: exposuresOf(route, found.keys).map(explainStoreUser) };
+  return {
+    outcome,
+    found: { ...found, areLogged: route.type === "requestLine" },
+    remarks: exposuresOf(route, found.keys).map(explainStoreUser),
+  };
 }
 
 /** Where others can read keys that are set by this route. */
@@ -305,10 +310,10 @@ async function removeOtherKeys(
   { name, owner }: World,
   act: Act,
   reached: ReachedStore,
-  { user, wanted }: { readonly user: RgwUser; readonly wanted: readonly S3Keys[] },
+  { user, given }: { readonly user: RgwUser; readonly given: GivenKeys },
 ): Promise<StepOutcome<string>> {
   const keys = keysOf(user).filter(
-    ({ accessKey }) => !wanted.some((each) => each.accessKey === accessKey),
+    ({ accessKey }) => !given.keys.some((each) => each.accessKey === accessKey),
   );
   const permit = await gate(act, {
     what: `remove keys of user ${name}`,
@@ -318,6 +323,8 @@ async function removeOtherKeys(
     contents: nothing,
   });
   if (permit.state !== "permitted") return permit;
-  await revokeKeys(permit, reached, { uid: name, keys, holder: owner.uid });
+  if (given.areLogged === true)
+    await revokeReturningKeys(permit, reached, { uid: name, keys, holder: owner.uid });
+  else await revokeKeys(permit, reached, { uid: name, keys });
   return done;
 }

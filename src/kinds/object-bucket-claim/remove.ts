@@ -171,7 +171,7 @@ export async function retireUser(
   });
   if (permit.state !== "permitted") return void leaveOrWait(act, permit);
   if (!hasBucket) return removeUser(permit, gateway, uid);
-  await revokeKeys(permit, reached, { uid, keys: keysOf(user), holder: claim.metadata.uid });
+  await revokeKeys(permit, reached, { uid, keys: keysOf(user) });
   await ensureMark(act.ceph, gateway, user, namespaceMark(claim));
 }
 

@@ -52,10 +52,10 @@ export const userHandlers: Readonly<GatewayHandlers> = {
   "rgw key put": (call) => {
     const user = userIn(call);
     const access_key = parameter(call, "access-key");
-    const secret_key = parameter(call, "secret-key") ?? "";
+    const secret_key = parameter(call, "secret-key");
     const key =
-      access_key === undefined
-        ? newKey(call.data, user.user_id, call.random)
+      access_key === undefined || secret_key === undefined
+        ? { ...newKey(call.data, user.user_id, call.random), ...(access_key && { access_key }) }
         : { user: user.user_id, access_key, secret_key };
     if ((holderOf(call, key.access_key) ?? user) !== user) throw refusal(call, 409, "KeyExists");
     const keys = [...user.keys.filter((each) => each.access_key !== key.access_key), key];

@@ -1,14 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
+import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { createKey, radosgwAdmin } from "../../../src/ceph/commands/rgw.ts";
 import { createBucket } from "../../../src/ceph/gateway/buckets.ts";
 import { askGateway, refusalCode } from "../../../src/ceph/gateway/gateway.ts";
 import { getTopic, setTopic } from "../../../src/ceph/gateway/topics.ts";
-import { createUser, getUser, putKey } from "../../../src/ceph/gateway/users.ts";
+import { createUser, getUser, keysOf, putKey } from "../../../src/ceph/gateway/users.ts";
 import { elementsOf, parseXml } from "../../../src/ceph/gateway/xml.ts";
+import { permitted } from "../../../src/ceph/permit.ts";
 import type { Act } from "../../../src/reconcile/pass/pass.ts";
 import { findKeyRoute } from "../../../src/rgw/given-keys.ts";
+import { revokeKeys, revokeReturningKeys } from "../../../src/rgw/store-users.ts";
 import { testGateway } from "../../contract/gateway.ts";
+import { bucketContract } from "../../contract/guards/buckets.ts";
 import { bucketWithRules } from "../../contract/lifecycle.ts";
 import { testClaims } from "../support/claims-alone.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
@@ -25,6 +29,7 @@ describe.each([
 
   testGateway(() => alone, major);
   testClaims(() => alone);
+  bucketContract(() => alone);
 
   test("logs a key that Admin Ops sets, and none that radosgw-admin sets", async () => {
     const { ceph, gateway, exec } = alone;
@@ -47,6 +52,37 @@ describe.each([
     const logs = await exec("bash", "-c", "cat /var/log/ceph/*.log | grep -o 'secret-key=by.*'");
     expect(logs).toContain("by-admin-ops");
     expect(logs).not.toContain("radosgw-admin");
+  });
+
+  test("logs a valid secret when a returning key is revoked, and none when another is", async () => {
+    const { ceph, gateway, exec } = alone;
+    const store = { spec: { zone: { name: "alone" } } } as CephObjectStore;
+    const secretOf = async (uid: string) =>
+      (await getUser(ceph, gateway, uid))?.keys.map(({ secret_key }) => secret_key);
+    /** Stands for the master zone, which gets the new secret and not the removal. */
+    const master = permitted({
+      ...ceph,
+      command: async <T>(...[command, options]: Parameters<Ceph["command"]>) =>
+        command.prefix === "rgw key rm" ? ("" as T) : ceph.command<T>(command, options),
+    });
+    const withKey = async (uid: string) => {
+      await createUser(ceph, gateway, uid, { displayName: uid, hasKey: true });
+      const user = await getUser(ceph, gateway, uid);
+      return { uid, keys: user === undefined ? [] : keysOf(user) };
+    };
+    const quiet = await withKey("quiet");
+    const returning = await withKey("returning");
+
+    await revokeKeys(master, { store, gateway }, quiet);
+    await revokeReturningKeys(master, { store, gateway }, { ...returning, holder: "holder" });
+
+    const [generated = "", ...others] = (await secretOf("quiet")) ?? [];
+    const [derived = ""] = (await secretOf("returning")) ?? [];
+    expect([generated.length, others]).toEqual([40, []]);
+    expect(generated).not.toBe(quiet.keys[0]?.secretKey);
+    const logs = await exec("bash", "-c", "cat /var/log/ceph/*.log");
+    expect(logs).toContain(`secret-key=${derived}`);
+    expect(logs).not.toContain(generated);
   });
 
   test("says whether topics can have owners, and gives one to whoever writes it", async () => {

@@ -189,7 +189,7 @@ export const mutants = [
     [
       "rgw-user-loses-wanted-keys",
       "first of its keys|keeps its keys until",
-      "!wanted.some((each) => each.accessKey === accessKey)",
+      "!given.keys.some((each) => each.accessKey === accessKey)",
       "true",
     ],
   ]),

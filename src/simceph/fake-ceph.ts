@@ -177,6 +177,8 @@ export interface FakeCeph extends CephConnector {
   setObject(pool: string, object: string, omapKeys: readonly string[] | undefined): void;
   /** From now on the cluster has data, and takes these times. Throws without a cluster. */
   setPace(pace: CephPace): void;
+  /** The mons forget the OSD maps up to this epoch. Throws without a cluster. */
+  trimOsdMaps(epoch: number): void;
   /** Adds or removes a health check. Throws without a cluster. */
   setHealth(code: string, check: SimHealthCheck | undefined): void;
   /**
@@ -317,7 +319,14 @@ const monmapDoors = (clusters: SimClusters): Pick<FakeCeph, "monWasRemoved" | "m
 /** What a test puts into a cluster, or breaks in it. */
 const testDoors = (
   clusters: SimClusters,
-): Pick<FakeCeph, "setObject" | "setHealth" | "breakModule" | "setOldClients" | "setPace"> => ({
+): Pick<
+  FakeCeph,
+  "setObject" | "setHealth" | "breakModule" | "setOldClients" | "setPace" | "trimOsdMaps"
+> => ({
+  trimOsdMaps: (epoch) => {
+    const { osdEpochs } = clusters.formed();
+    for (const each of osdEpochs.keys()) if (each <= epoch) osdEpochs.delete(each);
+  },
   setPace: (pace) => void Object.assign(clusters.formed(), { pace }),
   setObject: (name, object, omapKeys) => {
     const pool = clusters.formed().pools.find(({ pool_name }) => pool_name === name);
@@ -365,6 +374,7 @@ function ownDoors(
   | "breakModule"
   | "setOldClients"
   | "setPace"
+  | "trimOsdMaps"
   | "mount"
 > {
   return {

@@ -23,6 +23,7 @@ import { askCeph, type CephAnswer } from "./observe/ask-ceph.ts";
 import { type Causes, observeCauses } from "./observe/causes.ts";
 import { type CsiObjects, observeCsi } from "./observe/csi.ts";
 import { type Deletions, observeDeletions } from "./observe/deletions.ts";
+import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { withLastWords } from "./observe/logs.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
@@ -70,6 +71,7 @@ export interface Observed extends Seen {
   readonly deletions: Deletions;
   readonly applications: Applications;
   readonly missingOsds: MissingOsds | undefined;
+  readonly foundDisks: FoundDisks;
   /** Pods that are ready, as they were after the last of their many ends. */
   readonly restarting: readonly Stored<Pod>[];
   readonly workloads: Workloads;
@@ -157,7 +159,7 @@ export async function observe(sources: Sources): Promise<Observed> {
         )
       : undefined,
   ]);
-  const [restarting, drains, update, network, record] = await Promise.all([
+  const [restarting, drains, update, network, record, foundDisks] = await Promise.all([
     observeRestarts(look, workloads.pods),
     observeDrains(look, { nodes, deployments: daemons.deployments, pods: workloads.pods }),
     program === "Rook"
@@ -165,6 +167,7 @@ export async function observe(sources: Sources): Promise<Observed> {
       : undefined,
     observeNetwork(look, { ceph, cluster, pods: workloads.pods }),
     read(look, readFences(kube, namespace)),
+    observeFoundDisks(look, program === "Rook" ? [] : daemons.deployments.filter(isUnready)),
   ]);
   const pods = once([...daemons.pods, ...causes.jobPods, ...workloads.pods, ...restarting]);
   const warnings = await warningsAbout(
@@ -192,6 +195,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     network,
     causes,
     missingOsds,
+    foundDisks,
     snapshots,
     restarting,
     workloads,

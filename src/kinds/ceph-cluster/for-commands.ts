@@ -11,7 +11,7 @@ export { nodeAddresses } from "./mon/network/node-address.ts";
 export { explainMonExit, storeAnswerOf } from "./mon/pod/explain-exit.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";
 export { findingsOf } from "./osd/devices/findings.ts";
-export { explainOsdExit } from "./osd/explain-exit.ts";
+export { explainOsdExit, withoutRemoval } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
 export { closedNodes } from "./pass/closure.ts";
 export { apps } from "./pass/names.ts";

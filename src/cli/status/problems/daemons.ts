@@ -17,13 +17,15 @@ import { scaledDown } from "../../../daemons/pod/scale.ts";
 import {
   explainMonExit,
   explainOsdExit,
+  osdOfDeployment,
   storeAnswerOf,
+  withoutRemoval,
 } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../kinds/index.ts";
 import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
 import { recoveryWords } from "../../../reconcile/cluster/recovery.ts";
 import { shutdownWords } from "../../../reconcile/cluster/shutdown.ts";
-import { plural, sayAre } from "../../../text.ts";
+import { plural, sayAre, sayObjects } from "../../../text.ts";
 import { operatorName } from "../../connect.ts";
 import { isStoppedByCommand } from "../../recover/write.ts";
 import { isRook, type OperatorState, ownFields } from "../observe/operator.ts";
@@ -236,6 +238,23 @@ function withNode(
   };
 }
 
+/**
+ * The trouble of an OSD whose disk an inspection has found on another node. Its remedy names that
+ * node, and offers no removal.
+ */
+function withFoundDisk({ foundDisks }: Observed, daemon: Away, trouble: Trouble): Trouble {
+  const osd = osdOfDeployment(daemon.deployment);
+  const nodes = (osd && foundDisks.get(osd.id)) ?? [];
+  if (osd === undefined || nodes.length === 0) return trouble;
+  const found = advise(
+    `an inspection has found the disk of osd.${osd.id} on ${sayObjects(nodes)}, so keep the OSD; the CephCluster's status says whether it moves there`,
+    command`kubectl describe cephcluster`,
+  );
+  // the steps for a Node that is gone end with the removal
+  const others = daemon.node === undefined ? [] : withoutRemoval(trouble.help, osd.id);
+  return { ...trouble, help: [found, ...adviceOf({ ...trouble, help: others })] };
+}
+
 const helpIfSpinning: Readonly<Advice> = advise(
   "if the mon uses a whole CPU, set LimitNOFILE of the container runtime to 1048576",
 );
@@ -255,7 +274,8 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
         daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}`,
     }));
   const withFacts = troubled.map((daemon) => {
-    const trouble = daemon.trouble && withNode(seen, daemon, daemon.trouble);
+    const trouble =
+      daemon.trouble && withFoundDisk(seen, daemon, withNode(seen, daemon, daemon.trouble));
     return {
       ...daemon,
       trouble: trouble && {

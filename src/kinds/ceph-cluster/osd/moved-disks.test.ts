@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { createTestWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { osdDump, setOsdFlag } from "../../../ceph/commands/osd.ts";
 import { sayHelp } from "../../../daemons/diagnosis/advice.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { Deployment, Node } from "../../../kube/index.ts";
@@ -45,6 +46,26 @@ describe("an OSD that another node shows", () => {
     expect(judgeSighting(osd, { ...evidence, ...change })).toMatchObject({
       movesTo: undefined,
       outdated,
+    });
+  });
+
+  test("asks its own node again if another node has shown the disk since", () => {
+    const others = [{ ...answer("new", shown), startedAt: 1 }];
+
+    expect(judgeSighting(osd, { ...evidence, own: answer("own", shown), others })).toMatchObject({
+      movesTo: undefined,
+      isOnOwnNode: false,
+      outdated: ["own"],
+    });
+  });
+
+  test("stays if an answer cannot be dated, and counts as found", () => {
+    const others = [answer("new", shown, false)];
+
+    expect(judgeSighting(osd, { ...evidence, others, isDownTimeLost: true })).toMatchObject({
+      movesTo: undefined,
+      foundOn: ["new"],
+      outdated: ["new"],
     });
   });
 
@@ -135,6 +156,27 @@ describe.each<[string, CephClusterSpec["storage"]]>([
     await powerOn("node2", "sdb#three");
     await powerOn("node3", "sdb#two");
     await wait(4);
+
+    expect([await nodeOf(osd), areUp()]).toEqual(["node2", [true, true, true]]);
+  }, 120_000);
+
+  test("takes its OSD along after the mons have trimmed the map in which it went down", async () => {
+    // node3 has named all its devices, so nothing else makes the operator inspect it again
+    const named = (name: string, ...devices: string[]) => ({
+      name,
+      useAllDevices: false,
+      devices: devices.map((device) => ({ name: device })),
+    });
+    const nodes = [named("node1", "sdb"), named("node2", "sdb", "sdc"), named("node3", "sdb")];
+    const osd = await start({ useAllNodes: false, nodes });
+    const ceph = world.ceph.admin();
+    const { epoch } = await osdDump(ceph);
+    await setOsdFlag(ceph, "noout", true);
+    world.ceph.trimOsdMaps(epoch);
+
+    await powerOn("node2", "sdb#two sdc#three");
+    await powerOn("node3", "sdd=ext4");
+    await wait(6);
 
     expect([await nodeOf(osd), areUp()]).toEqual(["node2", [true, true, true]]);
   }, 120_000);

@@ -1,8 +1,7 @@
-import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { type OsdMap, osdMapTime } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
-import { newestEpochBefore } from "../storage/newest-epoch-before.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
 import type { DeviceRefusal } from "./devices/device-refusal.ts";
 import type { Findings } from "./devices/findings.ts";
@@ -63,15 +62,16 @@ export async function findSightings(
     const others = answers.filter((each) => each.hostname !== osd.hostname && shows(each, osd));
     if (others.length === 0) continue;
     const own = answers.find(({ hostname }) => hostname === osd.hostname);
-    const downAt = withOsdId(dump.osds, osd.id)[0]?.down_at ?? 0;
-    const dated = async (answer: NodeAnswer): Promise<DatedAnswer> => ({
+    const since = await downSince(act, withOsdId(dump.osds, osd.id)[0]?.down_at ?? 0, dump.epoch);
+    const dated = (answer: NodeAnswer): DatedAnswer => ({
       ...answer,
-      isCurrent: (await newestEpochBefore(act, [downAt], answer.startedAt)) === downAt,
+      isCurrent: answer.startedAt >= since.atLatest,
     });
     sightings.push(
       judgeSighting(osd, {
-        own: own && (await dated(own)),
-        others: await Promise.all(others.map(dated)),
+        own: own && dated(own),
+        others: others.map(dated),
+        isDownTimeLost: since.isLost,
         isMissedByPod: missesItsDisk(world, osd, dump),
       }),
     );
@@ -79,7 +79,26 @@ export async function findSightings(
   return sightings;
 }
 
-/** `isCurrent`: the inspection began after the OSD went down. */
+/**
+ * When an OSD went down, in milliseconds since 1970; 0 if it was never up. If the mons have trimmed
+ * the map of that epoch, the time is lost, and a later map that they still have gives a bound.
+ */
+async function downSince(
+  { ceph, signal }: Act,
+  downAt: number,
+  newestEpoch: number,
+): Promise<{ readonly atLatest: number; readonly isLost: boolean }> {
+  if (downAt === 0) return { atLatest: 0, isLost: false };
+  let epoch = downAt;
+  let time = await osdMapTime(ceph, epoch, { signal });
+  while (time === undefined && epoch < newestEpoch) {
+    epoch = Math.ceil((epoch + newestEpoch) / 2);
+    time = await osdMapTime(ceph, epoch, { signal });
+  }
+  return { atLatest: time ?? Number.POSITIVE_INFINITY, isLost: epoch !== downAt };
+}
+
+/** `isCurrent`: the inspection has certainly begun after the OSD went down. */
 export type DatedAnswer = NodeAnswer & { readonly isCurrent: boolean };
 
 /**
@@ -90,6 +109,9 @@ export type DatedAnswer = NodeAnswer & { readonly isCurrent: boolean };
  * 2. Its own node has answered since then, does not show the uuid, and has skipped no device.
  * 3. Its own Pod misses the disk, too. An inspection does not report an unreadable device that the
  *    spec does not select, but the Pod does.
+ *
+ * A disk can also move long after its OSD went down. So an answer of the own node that shows the
+ * disk is outdated if another node has shown it since, and the Pod misses it.
  */
 export function judgeSighting(
   osd: PlacedOsd,
@@ -98,17 +120,25 @@ export function judgeSighting(
     /** The answers of other nodes that show the OSD. */
     readonly others: readonly DatedAnswer[];
     readonly isMissedByPod: boolean;
+    /** An answer that is not certainly current may then be so: the OSD counts as found. */
+    readonly isDownTimeLost?: boolean;
   },
 ): Sighting {
-  const { own, others, isMissedByPod } = evidence;
-  const foundOn = others.filter(({ isCurrent }) => isCurrent).map(({ hostname }) => hostname);
-  const isOnOneOther = others.length === 1 && foundOn.length === 1;
+  const { own, others, isMissedByPod, isDownTimeLost = false } = evidence;
+  const current = others.filter(({ isCurrent }) => isCurrent);
+  const foundOn = (isDownTimeLost ? others : current).map(({ hostname }) => hostname);
+  const isOnOneOther = others.length === 1 && current.length === 1;
   const hasLeft = own !== undefined && own.isCurrent && !shows(own, osd) && isWhole(own.findings);
-  const old = [...(own === undefined ? [] : [own]), ...others].filter((each) => !each.isCurrent);
+  const isShownByOwn = own?.isCurrent === true && shows(own, osd);
+  const isOvertaken =
+    isShownByOwn && isMissedByPod && others.some(({ startedAt }) => startedAt > own.startedAt);
+  const old = [...(own === undefined ? [] : [own]), ...others].filter(
+    (each) => !each.isCurrent || (each === own && isOvertaken),
+  );
   return {
     osd,
     foundOn,
-    isOnOwnNode: own?.isCurrent === true && shows(own, osd),
+    isOnOwnNode: isShownByOwn && !isOvertaken,
     movesTo: isOnOneOther && hasLeft && isMissedByPod ? foundOn[0] : undefined,
     outdated: isMissedByPod ? old.map(({ hostname }) => hostname) : [],
   };

@@ -8,8 +8,8 @@ export const mutants = [
     "src/kinds/ceph-cluster/osd/moved-disks.ts",
     "src/kinds/ceph-cluster/osd/moved-disks.test.ts",
     [
-      ["moves-to-one-of-two", "stays if", "others.length === 1 && foundOn", "foundOn"],
-      ["moves-by-an-old-answer", "stays if", "own.isCurrent && ", ""],
+      ["moves-to-one-of-two", "stays if", "others.length === 1 && current", "current"],
+      ["moves-by-an-old-answer", "stays if", "own.isCurrent && !shows", "!shows"],
       ["moves-from-a-node-that-has-it", "stays if", "!shows(own, osd) && ", ""],
       ["moves-past-a-skipped-disk", "stays if", " && isWhole(own.findings)", ""],
       ["moves-without-the-pod", "stays if", "hasLeft && isMissedByPod", "hasLeft"],

@@ -64,9 +64,17 @@ export function monDump(ceph: Ceph): Promise<MonMap & { readonly quorum: readonl
   return ceph.command({ prefix: "mon dump" });
 }
 
-/** Whether the other mons would still have a quorum without these. */
-export function monOkToStop(ceph: Ceph, ids: readonly string[]): Promise<StopVerdict> {
-  return stopVerdict(ceph, { prefix: "mon ok-to-stop", ids });
+/**
+ * Whether the other mons would still have a quorum without these. Ceph says yes to any list with a
+ * name that the monmap lacks, such as that of a mon that is joining or was removed. So of several
+ * names, only the members are sent.
+ */
+export async function monOkToStop(ceph: Ceph, ids: readonly string[]): Promise<StopVerdict> {
+  if (ids.length === 1) return stopVerdict(ceph, { prefix: "mon ok-to-stop", ids });
+  const { monmap } = await quorumStatus(ceph);
+  const members = ids.filter((id) => monmap.mons.some(({ name }) => name === id));
+  if (members.length === 0) return { ok: true };
+  return stopVerdict(ceph, { prefix: "mon ok-to-stop", ids: members });
 }
 
 /** Removes a mon from the monmap; succeeds if it does not exist. */

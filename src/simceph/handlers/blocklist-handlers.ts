@@ -6,7 +6,7 @@ import { clientTimeouts, heardWithin } from "../state/sim-clients.ts";
 import { isServed } from "../state/sim-filesystem.ts";
 import type { SimClient } from "../state/sim-state.ts";
 import { served } from "./client-handlers.ts";
-import { list, refuse, type SimHandlers, text } from "./sim-command.ts";
+import { list, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
 /** Ceph's times have 32 bits for the seconds. */
 const latestMs = (2 ** 32 - 1) * 1000;
@@ -46,17 +46,24 @@ export const blocklistHandlers: Readonly<SimHandlers> = {
 
 const addressOf = ({ ip, nonce }: SimClient) => `${hostPort(ip, 0)}/${nonce}`;
 
+const watchersOf = ({ state, now }: SimCall, image: string) =>
+  heardWithin(state, clientTimeouts.watchMs, now).filter(
+    (each) => each.image === image && !each.isEvicted,
+  );
+
 /**
  * What a client can ask about the mounts of others. No image has a lock, as with the usual
  * StorageClass.
  */
 export const mountHandlers: Readonly<SimHandlers> = {
+  "csi watcher ls": served((_objects, call) => {
+    const image = ["pool", "namespace", "name"].map((part) => text(call, part)).join("/");
+    return watchersOf(call, image).map(addressOf);
+  }),
   "csi client ls": (call) =>
     list(call, "images").map((image) => {
-      const { state, command, now } = call;
-      const watchers = heardWithin(state, clientTimeouts.watchMs, now).filter(
-        (each) => each.image === image && !each.isEvicted,
-      );
+      const { state, command } = call;
+      const watchers = watchersOf(call, image);
       const recorded = (state.clients ?? []).filter(
         (each) => each.image === image && each.isRecorded && each.node === command["node"],
       );

@@ -44,6 +44,8 @@ export const monHandlers: Readonly<SimHandlers> = {
   "mon ok-to-stop": (call) => {
     const { state } = call;
     const ids = list(call, "ids");
+    // Ceph only says that such a mon may not exist, and does not judge the others
+    if (ids.some((id) => !state.mons.some(({ name }) => name === id))) return "";
     const left = state.quorum.filter((name) => !ids.includes(name));
     if (left.length >= majority(state.mons.length)) return "";
     throw refuse(
@@ -138,7 +140,7 @@ export const monTellHandlers: Readonly<SimHandlers> = {
       client.split(" at "),
     );
     const mounts = heardWithin(state, clientTimeouts.sessionMs, now).filter(
-      ({ mon }) => mon === command["mon"],
+      ({ mon, lacksSession }) => mon === command["mon"] && !lacksSession,
     );
     return [
       ...old.map(([user, host = ""]) => session(user, host, "none")),

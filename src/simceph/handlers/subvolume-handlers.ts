@@ -79,8 +79,12 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
   }),
   "fs subvolume rm": served((filesystem, call) => {
     const name = text(call, "sub_name");
-    if (snapshotsOf(filesystem, call).size > 0)
-      throw refuse(call, "ENOTEMPTY", `subvolume '${name}' has snapshots`);
+    if (snapshotsOf(filesystem, call).size > 0) {
+      if (call.command["retain_snapshots"] !== true)
+        throw refuse(call, "ENOTEMPTY", `subvolume '${name}' has snapshots`);
+      (filesystem.retained ??= new Set()).add(pathOf(call));
+      return "";
+    }
     if (!placeOf(filesystem, call).delete(name) && call.command["force"] !== true)
       throw refuse(call, "ENOENT", `subvolume '${name}' does not exist`);
     return "";
@@ -99,6 +103,8 @@ export const subvolumeHandlers: Readonly<SimHandlers> = {
     const name = text(call, "snap_name");
     if (!snapshotsOf(filesystem, call).delete(name) && call.command["force"] !== true)
       throw refuse(call, "ENOENT", `snapshot '${name}' does not exist`);
+    if (snapshotsOf(filesystem, call).size === 0 && filesystem.retained?.delete(pathOf(call)))
+      placeOf(filesystem, call).delete(text(call, "sub_name"));
     return "";
   }),
 };
@@ -127,9 +133,12 @@ function known(filesystem: SimFilesystem, call: SimCall): SimGroup {
   return group;
 }
 
+const pathOf = ({ command }: SimCall) =>
+  `${String(command["group_name"] ?? "")}/${String(command["sub_name"])}`;
+
 /** The snapshots of the subvolume in the command. */
-function snapshotsOf({ snapshots }: SimFilesystem, { command }: SimCall): Set<string> {
-  const key = `${String(command["group_name"] ?? "")}/${String(command["sub_name"])}`;
+function snapshotsOf({ snapshots }: SimFilesystem, call: SimCall): Set<string> {
+  const key = pathOf(call);
   const found = snapshots.get(key) ?? new Set();
   snapshots.set(key, found);
   return found;

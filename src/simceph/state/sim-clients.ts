@@ -39,6 +39,8 @@ export function observeClients(state: SimState, view: DaemonView, now: number): 
     if (machine?.isConnected === true && machine.bootID === client.bootID)
       delete client.silentSince;
     else client.silentSince ??= now;
+    if (client.silentSince === undefined) delete client.lacksSession;
+    else if (!state.quorum.includes(client.mon)) client.lacksSession = true;
     if (isBlocked(state, client)) client.isEvicted = true;
   }
 }

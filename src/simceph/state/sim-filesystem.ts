@@ -39,6 +39,8 @@ export interface SimFilesystem {
   readonly subvolumes: Set<string>;
   /** Snapshot names by `group/subvolume`. */
   readonly snapshots: Map<string, Set<string>>;
+  /** The deleted subvolumes that stay listed for their snapshots, as `group/subvolume`. */
+  retained?: Set<string>;
   /** By uuid; absent unless it is mirrored. */
   peers?: Record<string, FsPeer>;
   /** By directory; absent if it never had a schedule. */

@@ -139,6 +139,8 @@ export interface SimClient extends Mount {
   silentSince?: number;
   /** It was in the blocklist, and has lost its watch or its session with the MDS. */
   isEvicted?: true;
+  /** Its mon has left the quorum while it was silent, and has forgotten its session. */
+  lacksSession?: true;
 }
 
 /** An entry of the blocklist, and the epoch that brought it. */

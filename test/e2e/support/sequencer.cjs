@@ -32,6 +32,7 @@ const alone = [
   "packed-alone",
   "fencing-alone",
   "gateways",
+  "guards-alone",
   "late-answer",
   "manifests",
   "mds-failover-alone",

@@ -131,6 +131,7 @@ function verdict(scene: Scene) {
     osdMap,
     quorum: ["b", "c"],
     hasAllMons: false,
+    quorumAgeMs: 86_400_000,
     sessions: [],
     images,
     mounts: undefined,
@@ -463,6 +464,10 @@ describe("its addresses", () => {
     ],
     "a mon is lost with its sessions": [
       { ...ownRanges, sessions: [session("192.0.2.1")] },
+      unknown,
+    ],
+    "a mon has returned without its sessions": [
+      { ...ownRanges, hasAllMons: true, quorumAgeMs: 30_000, sessions: [session("192.0.2.1")] },
       unknown,
     ],
     "Calico names its tunnel": [

@@ -248,13 +248,18 @@ function everyClientHasNode({ lost, addresses, driverSessions }: Evidence): Hold
   return address === undefined ? undefined : { type: "strangeClient", address };
 }
 
+/** Kubernetes needs up to this long to mark a silent node. */
+const unnoticedMs = 60_000;
+
 /**
  * Rule 14. If the mons still have one session of the node, they have all, unless a mon was lost
- * with its sessions. To have seen no address is no evidence.
+ * with its sessions. A mon that has returned since has lost them, too, and its return caused an
+ * election. To have seen no address is no evidence.
  */
 function addressesAreComplete(evidence: Evidence): Hold | undefined {
   const { lost, ceph, addresses, toBlock, driverSessions } = evidence;
-  const areAllSeen = ceph.hasAllMons && driverSessions.some(inNetworks(toBlock));
+  const isQuorumOlder = ceph.quorumAgeMs > lost.now - lost.since + unnoticedMs;
+  const areAllSeen = ceph.hasAllMons && isQuorumOlder && driverSessions.some(inNetworks(toBlock));
   const areComplete = areAllSeen || addresses.areComplete(lost.node);
   // Only a Pod of this very node shows that the CNI takes its addresses from its `podCIDRs`.
   const isRangeUnchecked = addresses.usesPodRanges && podAddresses(lost).length === 0;

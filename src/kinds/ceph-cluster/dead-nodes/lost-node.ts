@@ -23,6 +23,8 @@ export interface CephView {
   readonly osdMap: OsdMap;
   readonly quorum: readonly string[];
   readonly hasAllMons: boolean;
+  /** The time since the mons' last election. */
+  readonly quorumAgeMs: number;
   /**
    * A mon keeps the session of a dead client for 5 minutes. So sessions show addresses, but no
    * life.

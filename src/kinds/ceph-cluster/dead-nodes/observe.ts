@@ -96,10 +96,11 @@ async function askCeph(ceph: Ceph, lost: LostNode): Promise<CephView> {
   const ofMdss = hasMappedImage(lost)
     ? undefined
     : await askMdss(ceph, lost, (name) => filesystemMounts(ceph, name));
-  const { quorum_names: quorum, monmap } = await quorumStatus(ceph);
+  const { quorum_names: quorum, quorum_age: age, monmap } = await quorumStatus(ceph);
   return {
     quorum,
     hasAllMons: quorum.length === monmap.mons.length,
+    quorumAgeMs: age * 1000,
     sessions: await clientSessions(ceph, quorum),
     osdMap: await osdDump(ceph),
     images: new Map(

@@ -195,6 +195,13 @@ export const mutants = [
       "lost with its sessions",
     ],
     [
+      "trusts-restarted-mon",
+      "the sessions count as complete after a mon has restarted",
+      "isQuorumOlder && ",
+      "",
+      "returned without its sessions",
+    ],
+    [
       "trusts-unchecked-range",
       "podCIDRs count that no Pod of the node confirms",
       "if (isRangeUnchecked)",
@@ -327,6 +334,14 @@ export const mutants = [
       "stands beside",
     ],
   ]),
+  {
+    name: "fence-asks-about-a-stranger-mon",
+    what: "a mon that is not in the monmap makes Ceph allow the stop of the others",
+    file: "src/ceph/commands/mon.ts",
+    find: "ids: members",
+    put: "ids",
+    test: "test/contract/guards.test.ts",
+  },
   ...inFile("needed-daemons.ts", standing, [
     [
       "ends-quorum",

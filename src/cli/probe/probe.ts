@@ -53,7 +53,7 @@ function problemsOf({ namespace }: RunKey, { stuck, kept }: Remains): Found[] {
 
 /** Removes the runs that are not alive; resolves to the marks of what remains. @throws KubeError */
 export async function removeDeadRuns(
-  tools: Tools,
+  tools: Pick<Tools, "kube" | "clock" | "say">,
   runs: readonly OtherRun[],
   timeoutMs: number,
 ): Promise<Mark[]> {

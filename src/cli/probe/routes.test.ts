@@ -59,7 +59,7 @@ test.each([
   ["address ranges", "host", { provider: "host", addressRanges }],
   ["Multus", "pod", { provider: "multus", selectors }],
 ] as const)("with %s, the calls use Ceph's public and cluster network", (_with, on, network) => {
-  const [first] = callsIn(2, on, network as CephClusterSpec["network"]);
+  const [first] = callsIn(2, on, network);
 
   expect(first?.peers.map(({ host }) => host)).toEqual(["10.1.0.2", "10.2.0.2"]);
 });

@@ -226,10 +226,7 @@ export async function applicationScene() {
         { name },
         { metadata: { annotations: { "csi.volume.kubernetes.io/nodeid": null } } },
       ),
-    /**
-     * Lets Ceph give this answer to a command that the simulation lacks, or add these fields to its
-     * own.
-     */
+    /** Lets Ceph answer a command with this list, or add these fields to its own answer. */
     answer: (prefix: string, answer: object) =>
       world.ceph.surround(async (command: CephCommand, run) => {
         if (command.prefix !== prefix) return run();

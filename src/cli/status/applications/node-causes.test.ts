@@ -64,8 +64,10 @@ describe("a Pod that cannot mount", () => {
     ["rbd image images/csi-vol-1 is still being used", "ImageInUse"],
     ["something that nobody has seen yet", "VolumeError"],
   ])("with the error %s is reported as %s, with that text", async (error, code) => {
-    const { addPod, tell, look } = await applicationScene();
+    const { addPod, tell, answer, look } = await applicationScene();
     await tell(await addPod("app-0", "db"), "FailedMount", unmounted(error));
+    // an image that nobody has open any more is no fault
+    if (code === "ImageInUse") answer("csi watcher ls", [`${network}3:0/1234`]);
 
     expect(problemsOf(await look())).toMatchObject([
       { severity: "fault", code, claims: ["shop/db"], detail: expect.stringContaining(error) },

@@ -3,7 +3,7 @@ import { nfsPool } from "../../api/ceph-nfs/ceph-nfs.ts";
 /** What a CephNFS waits for or lacks, besides its servers. */
 export type NfsFact =
   | { readonly type: "poolMissing"; readonly manager: string }
-  | { readonly type: "unserved" | "pgsMissing" | "poolCreated" }
+  | { readonly type: "noOsds" | "unserved" | "pgsMissing" | "poolCreated" }
   | { readonly type: "noModule"; readonly why: string };
 
 const ifTooSmall = `if the cluster is too small for Ceph's default size, create a CephBlockPool with name: ${nfsPool} and a size that fits`;
@@ -13,6 +13,8 @@ export function explainNfs(fact: NfsFact): string {
   switch (fact.type) {
     case "poolMissing":
       return `Waiting for CephBlockPool ${fact.manager} to create pool ${nfsPool}`;
+    case "noOsds":
+      return `Waiting for the first OSD of the CephCluster, to create pool ${nfsPool}`;
     case "poolCreated":
       return `Creating pool ${nfsPool}`;
     case "unserved":

@@ -1,6 +1,9 @@
 import { expect, test } from "@jest/globals";
 import { smallNfsPool } from "../../../test/kinds/ceph-nfs/fixture.ts";
+import { oneNodeSpec } from "../../../test/kinds/kind-fixtures.ts";
 import { createScene } from "../../../test/support/kind-scene.ts";
+import { objectOf } from "../../../test/support/store-objects.ts";
+import { createTestWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
@@ -43,6 +46,30 @@ test("leaves the pool to the CephBlockPool that manages it", async () => {
   expect(world.ceph.state()?.entities.get("client.nfs-ganesha.share.a")?.caps["osd"]).toBe(
     "allow rw pool=.nfs namespace=share",
   );
+});
+
+test("gives the pool the default size of cephConfig, also if it comes before the mons have that", async () => {
+  const world = await createTestWorld({
+    devices: {},
+    nodes: 1,
+    spec: oneNodeSpec,
+    disks: { node1: "sdb" },
+  });
+  await world.settle();
+  await world.kube.create(CephNFS, objectOf(CephNFS, "share", { server }));
+  await world.settle();
+  expect((await world.conditionOf(CephNFS, "share", "Ready"))?.message).toContain(
+    "Waiting for the first OSD",
+  );
+
+  const spec = {
+    cephConfig: { global: { osd_pool_default_size: "1" } },
+    storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] },
+  };
+  await world.kube.mergePatch(CephCluster, { namespace: "rook-ceph", name: "rook-ceph" }, { spec });
+  await world.settle();
+
+  expect(await world.conditionOf(CephNFS, "share", "Ready")).toMatchObject({ status: "True" });
 });
 
 test("removes Rook's object for Kerberos with its include, and keeps the exports", async () => {

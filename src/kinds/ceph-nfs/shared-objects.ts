@@ -31,7 +31,7 @@ const findPool = async ({ ceph }: Act) =>
  * gets Ceph's defaults, unless a CephBlockPool manages it.
  */
 export async function ensureSharedObjects(
-  { object, namespace, now }: World,
+  { object, namespace, now, ceph: { status } }: World,
   act: Act,
 ): Promise<StepOutcome<NfsReason>> {
   const { ceph, kube } = act;
@@ -41,6 +41,10 @@ export async function ensureSharedObjects(
   );
   const pool = await findPool(act);
   if (manager === undefined) {
+    // A pool keeps the default size of the moment of its creation. The mons of a new cluster answer
+    // before they have the options of cephConfig, but the first OSD comes after these.
+    if (pool === undefined && status.osdmap.num_osds === 0)
+      return waiting("PoolNotServed", explainNfs({ type: "noOsds" }), later);
     if (pool === undefined) await createPool(ceph, { name: nfsPool, type: "replicated", pgNum: 0 });
     if (pool?.application_metadata["nfs"] === undefined)
       await enablePoolApplication(ceph, nfsPool, "nfs");

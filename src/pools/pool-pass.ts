@@ -9,6 +9,12 @@ import type { PoolPass } from "./ensure-pool.ts";
  */
 const formingMs = 300_000;
 
+/**
+ * The reasons that a CephCluster has on the way to its first OSDs. Its first unfinished step gives
+ * the reason, so that of an earlier step can appear while the OSDs start.
+ */
+const beforeOsds = /^(DetectingVersion|ConfiguringCeph|Starting|Preparing)/;
+
 /** What `ensurePool` needs of a pass. */
 export function poolPassOf(
   { cluster, now, ceph: { status } }: ChildWorld,
@@ -23,7 +29,7 @@ export function poolPassOf(
     now,
     stretch: stretchOf(cluster.spec.mon),
     isForming,
-    isCreatingOsds: isForming && /^(Starting|Preparing)/.test(ready?.reason ?? ""),
+    isCreatingOsds: isForming && beforeOsds.test(ready?.reason ?? ""),
   };
 }
 

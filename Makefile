@@ -84,7 +84,7 @@ e2e-kernel: image ## runs the tests of test/e2e/kernel, on a node with its own k
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=900000 --testPathPatterns=test/e2e/kernel/$(T)
 
 .PHONY: e2e-csi
-e2e-csi: image ## runs the tests of test/e2e/csi, the quick start and mounted volumes, with the real CSI drivers from the folder CSI_IMAGES=…; T=quick-start runs one file
+e2e-csi: image single ## runs the tests of test/e2e/csi, the quick start and mounted volumes, with the real CSI drivers from the folder CSI_IMAGES=…; T=quick-start runs one file
 	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
 	@test/cluster/kernel-node build
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \

@@ -6,7 +6,7 @@ import { type Document, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../src/kube/index.ts";
 import { version } from "../../../src/version.ts";
 import { commandBlocks } from "../../support/command-blocks.ts";
-import { driverOnKernelNode, upWithCsiImages } from "../support/csi-cluster.ts";
+import { keepDriversOnKernelNode, upWithCsiImages } from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
@@ -102,19 +102,7 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
 
   test("installs the operator and the drivers, and starts Ceph", async () => {
     await follow("Install the operator");
-    for (const driver of ["rbd", "cephfs"]) {
-      const patch = JSON.stringify({ spec: driverOnKernelNode });
-      await kubectl([
-        "patch",
-        "-n",
-        namespace,
-        "drivers.csi.ceph.io",
-        `${namespace}.${driver}.csi.ceph.com`,
-        "--type=merge",
-        "-p",
-        patch,
-      ]);
-    }
+    await keepDriversOnKernelNode();
     await follow("Start Ceph", [size, 2]);
   });
 

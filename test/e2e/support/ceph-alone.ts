@@ -28,22 +28,20 @@ export interface CephAlone {
 
 /**
  * Starts the Ceph of a Debian suite with a script of `test/cluster`. `preparation` are lines for
- * its shell.
+ * its shell. With an `address` in the network of the running test cluster, its nodes reach Ceph.
  */
 export async function startCephAlone(
   script: "ceph-alone" | "rgw-alone",
   suite: string,
   preparation: string,
+  address?: string,
 ): Promise<CephAlone> {
   const greet = `(set -e; ${preparation}\n) >&2 </dev/null && ceph auth get-key client.admin </dev/null && echo && exec "$@"`;
-  const child = spawn(join(top, "test/cluster", script), [
-    suite,
-    "bash",
-    "-c",
-    greet,
-    "greet",
-    ...commandFor(cephScript),
-  ]);
+  const child = spawn(
+    join(top, "test/cluster", script),
+    [suite, "bash", "-c", greet, "greet", ...commandFor(cephScript)],
+    { env: { ...process.env, CEPH_ALONE_ADDRESS: address } },
+  );
   let errors = "";
   child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2000)));
   const exited = once(child, "close");
@@ -61,7 +59,7 @@ export async function startCephAlone(
   const identity = {
     namespace: "alone",
     fsid: "",
-    monHost: "[v2:127.0.0.1:3300]",
+    monHost: `[v2:${address ?? "127.0.0.1"}:3300]`,
     user: "client.admin",
     key,
   };

@@ -52,6 +52,15 @@ export const driverOnKernelNode = {
   },
 };
 
+/** Restricts the node plugins of the Drivers that the manifests have created in that way. */
+export async function keepDriversOnKernelNode(): Promise<void> {
+  const patch = JSON.stringify({ spec: driverOnKernelNode });
+  for (const driver of ["rbd", "cephfs"]) {
+    const name = `drivers.csi.ceph.io/${namespace}.${driver}.csi.ceph.com`;
+    await kubectl(["patch", "-n", namespace, name, "--type=merge", "-p", patch]);
+  }
+}
+
 const little = { requests: { cpu: "10m", memory: "100Mi" }, limits: { memory: "2Gi" } };
 const oneCopy = { failureDomain: "osd", replicated: { size: 1, requireSafeReplicaSize: false } };
 const patient = { probe: { timeoutSeconds: 60, periodSeconds: 60 } };

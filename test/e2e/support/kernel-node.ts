@@ -149,6 +149,15 @@ export const kernelNode = {
   },
 };
 
+/**
+ * Replaces the line `spec:` in a Pod's manifest, with its line breaks: the Pod runs on that node.
+ */
+export const specOnKernelNode = `
+spec:
+  nodeSelector: ${JSON.stringify(kernelNode.scheduling.nodeSelector)}
+  tolerations: ${JSON.stringify(kernelNode.scheduling.tolerations)}
+`;
+
 /** For a Pod's spec: it runs on either node with its own kernel. */
 export const onEitherKernelNode = {
   tolerations: [toleration],

@@ -19,7 +19,8 @@ export class Reader {
     this.folder = folder;
   }
 
-  static async create(): Promise<Reader> {
+  /** `program` is the command line of the reader's `jackdaw`. */
+  static async create(program = `'${process.execPath}' '${top}/dist/main.mjs'`): Promise<Reader> {
     const folder = await mkdtemp(join(tmpdir(), "jackdaw-reader-"));
     await mkdir(join(folder, "bin"));
     await writeFile(
@@ -27,11 +28,9 @@ export class Reader {
       `#!/bin/sh\nexec ${testCluster.hyperkube} kubectl "$@"\n`,
       { mode: 0o755 },
     );
-    await writeFile(
-      join(folder, "bin/jackdaw"),
-      `#!/bin/sh\nexec '${process.execPath}' '${top}/dist/main.mjs' "$@"\n`,
-      { mode: 0o755 },
-    );
+    await writeFile(join(folder, "bin/jackdaw"), `#!/bin/sh\nexec ${program} "$@"\n`, {
+      mode: 0o755,
+    });
     await symlink(join(testCluster.state, "bin/helm"), join(folder, "bin/helm"));
     for (const name of ["manifests", "charts"])
       await cp(join(top, name), join(folder, name), { recursive: true });

@@ -29,6 +29,7 @@ const files: readonly (readonly [file: string, namespace: string])[] = [
     (file) => [`manifests/volumes/${file}`, "rook-ceph"] as const,
   ),
   ["manifests/snapshot-classes.yaml", "rook-ceph"],
+  ["manifests/optional-classes/encrypted.yaml", "rook-ceph"],
   ["test/charts/expected/defaults.yaml", "rook-ceph"],
   ["test/charts/expected/all-values.yaml", "storage"],
 ];

@@ -100,6 +100,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Install the operator": "test/e2e/manifests.test.ts",
     "The program": "test/e2e/release.test.ts",
     "The package": "test/e2e/package.test.ts",
+    "Encrypted volumes": "test/e2e/csi/volume-kinds.test.ts",
   },
   "docs/with-rook.md": {
     "Use it with Rook": "test/e2e/long/commands-under-rook.test.ts",
@@ -119,8 +120,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Uninstall: "test/e2e/charts.test.ts",
   },
   "docs/external-clusters.md": {
-    "Connect to Proxmox or cephadm": "test/e2e/long/packed-alone.test.ts", // its first block
+    "Connect to Proxmox or cephadm": "test/e2e/csi/external-cluster.test.ts",
     Connect: "test/e2e/long/external.test.ts",
+    Disconnect: "test/e2e/csi/external-cluster.test.ts",
   },
   "docs/troubleshooting.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",

@@ -4,11 +4,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import { version } from "../../../src/version.ts";
-import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
+import type { CephAlone } from "../support/ceph-alone.ts";
 import { Demo } from "../support/demo.ts";
+import { startProxmox } from "../support/proxmox.ts";
 import { commandsOf } from "../support/reader.ts";
 import { run } from "../support/run.ts";
-import { top } from "../support/test-cluster.ts";
+import { testCluster, top } from "../support/test-cluster.ts";
 import { UserFolder } from "../support/user-folder.ts";
 
 // What users get is the installed package or the single program, and neither has the repository's
@@ -62,25 +63,19 @@ describe.each(Object.entries(programs))("beside its demo, %s", (_name, program) 
        jackdaw backup --to $(head -1 public) --file saved; head -1 saved; rm key saved`,
       "age-encryption.org",
     ],
+    ["jackdaw tools ceph osd tree", "host node1"],
+    ["jackdaw recover volumes 2>&1", "No image or subvolume lacks a PersistentVolume."],
+    ["jackdaw recover buckets --dry-run 2>&1", "The command has no bucket to give back."],
+    // The demo's Pods run no programs, so the command ends when it has sent its script to a node.
+    ["jackdaw recover --dry-run 2>&1 || true", 'the step "stores" failed on node1: python3'],
+    ["jackdaw shutdown --yes", "The nodes may go off now"],
+    ["jackdaw start", "The shutdown has ended."],
   ])("runs %s", async (commands, printed) => {
     const shell = `export KUBECONFIG='${demo.kubeconfig}'; jackdaw() { ${program} "$@"; }`;
 
     expect(await folder.do(`${shell}\n${commands}`)).toMatch(printed);
   });
 });
-
-/** Gives Ceph the files, pools and file system of a Proxmox node. */
-const likeProxmox = `
-  mkdir -p /etc/pve/priv /var/lib/ceph/mds/ceph-a
-  cp /etc/ceph/ceph.client.admin.keyring /etc/pve/priv
-  printf '[global]\\n\\tfsid = %s\\n\\tmon_host = 127.0.0.1\\n\\n[client]\\n\\tkeyring = %s\\n' \\
-    "$(ceph fsid)" '/etc/pve/priv/$cluster.$name.keyring' >/etc/pve/ceph.conf
-  for pool in vms kubernetes cephfs_data cephfs_metadata; do ceph osd pool create $pool; done
-  for pool in vms kubernetes; do ceph osd pool application enable $pool rbd; done
-  ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
-  ceph fs new cephfs cephfs_metadata cephfs_data
-  ceph-mds -i a
-  until ceph mds stat | grep up:active; do sleep 1; done`;
 
 interface Printed {
   readonly kind: string;
@@ -97,7 +92,7 @@ describe("on a node of Proxmox", () => {
     "--conf /etc/pve/ceph.conf --pools kubernetes --filesystem cephfs --storage-classes";
 
   beforeAll(async () => {
-    provider = await startCephAlone("rgw-alone", "sid", likeProxmox);
+    provider = await startProxmox();
     await run("cp", ["-a", folder.path, join(provider.root, "tmp")]);
   });
   afterAll(() => provider.stop());
@@ -148,6 +143,28 @@ describe("on a node of Proxmox", () => {
     const command = `PATH=/nowhere ${programs["the package"]} export-external ${named}`;
 
     expect(await onNode(command)).toBe(await onNode("cat external.yaml"));
+  });
+
+  test("the package plans for the printed cluster with --ceph-transport librados", async () => {
+    const jackdaw = programs["the package"];
+    const inNetwork = [`--net=${provider.network}`, testCluster.hyperkube, "kubectl"];
+    // The demo is the consumer's Kubernetes.
+    const kubeconfig = await onNode(
+      `${jackdaw} demo --nodes 1 --upgrade no >demo.log 2>&1 </dev/null &
+       until grep -q 'Ready after' demo.log; do sleep 1; done
+       grep -oP -m 1 'KUBECONFIG=\\K\\S+' demo.log | tr -d '\\n'`,
+    );
+    await run("nsenter", [...inNetwork, "apply", "--validate=false", "-f", "-"], {
+      env: { KUBECONFIG: join(provider.root, kubeconfig) },
+      input: await onNode("cat external.yaml"),
+    });
+
+    const plan = await onNode(
+      `${jackdaw} plan --kubeconfig ${kubeconfig} --watch-namespace rook-ceph-external \\
+         --ceph-transport librados --details`,
+    );
+
+    expect(plan).toContain("rook-ceph-external is Ready: Cluster connected successfully");
   });
 
   test("the package prints the same with the program ceph alone", async () => {

@@ -16,8 +16,8 @@ const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) =>
 const ofTargets = ["cluster", "namespace", "job", "pod", "instance"];
 
 /**
- * The metrics of kubelets and of kube-state-metrics that alerts use. No recorded scrape has them;
- * test/e2e/csi/space.test.ts asks a kubelet for the first two.
+ * The metrics of kubelets and of kube-state-metrics that alerts use. No recorded scrape has them:
+ * the test cluster has no kube-state-metrics, and its kubelets export no metrics of volumes.
  */
 const volumeMetrics = `
 kubelet_volume_stats_used_bytes{namespace="shop",persistentvolumeclaim="db"} 0

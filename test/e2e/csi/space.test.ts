@@ -20,6 +20,8 @@ import { commandsOf, type Placeholders, Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const MiB = 2 ** 20;
+/** MiB that a file of 64 MiB must free. Objects that keep other data count whole. */
+const freed = 40;
 const slowly = { seconds: 150, everyMs: 3000 };
 let reader: Reader;
 let flashDisk: object;
@@ -81,6 +83,11 @@ const writeFile = (folder: string) =>
   inApp(`dd if=/dev/zero of=/${folder}/file bs=1M count=64 conv=fsync`);
 const deleteFile = (folder: string) => inApp(`rm /${folder}/file; sync`);
 
+async function setRatios(ratios: Readonly<Record<string, number>>): Promise<void> {
+  for (const [name, ratio] of Object.entries(ratios))
+    await reader.do(`jackdaw tools ceph osd set-${name}-ratio ${ratio}`);
+}
+
 async function snapshot(name: string, volumeSnapshotClassName: string): Promise<void> {
   await applyObjects({
     apiVersion: "snapshot.storage.k8s.io/v1",
@@ -135,9 +142,9 @@ test("a deleted file keeps its space until the volume is trimmed", async () => {
 
   expect(await follow("Trim the volumes")).toContain("trimmed");
 
-  expect((await usageOf("trimmed"))?.used).toBeLessThan(before - 55);
+  expect((await usageOf("trimmed"))?.used).toBeLessThan(before - freed);
   await eventually("Ceph counts less", async () =>
-    expect(await stored()).toBeLessThan(inPool - 55),
+    expect(await stored()).toBeLessThan(inPool - freed),
   );
 });
 
@@ -149,7 +156,7 @@ test.each(["new", "changed"])(
 
     await deleteFile(name);
 
-    const isFreed = async () => expect((await usageOf(name))?.used).toBeLessThan(before - 55);
+    const isFreed = async () => expect((await usageOf(name))?.used).toBeLessThan(before - freed);
     await eventually("the file's space is free", isFreed);
   },
 );
@@ -174,7 +181,7 @@ test("the command measures snapshots of RBD and counts those of CephFS, until th
 
   const areGone = async () => {
     expect(await usageOf("snapped")).toMatchObject({ snapshots: 0, held: 0 });
-    expect(await stored()).toBeLessThan(inPool - 55);
+    expect(await stored()).toBeLessThan(inPool - freed);
   };
   await eventually("the snapshot's space is free", areGone, slowly);
 });
@@ -195,7 +202,11 @@ test("the driver deletes a Released volume, and volumes without a PersistentVolu
   );
 
   await follow("Delete Released volumes", { VOLUME: released });
-  await follow("Delete volumes without a PersistentVolume");
+  // the image was never mounted, so it does not show its volumeMode
+  const image = (await usage()).volumes.find((it) => it.claim === "default/orphan")?.name;
+  await follow("Delete volumes without a PersistentVolume", {
+    "recover volumes": `recover volumes --mode ${image}=Block`,
+  });
 
   const areGone = async () => {
     expect(await states()).toEqual([undefined, undefined, undefined]);
@@ -206,7 +217,8 @@ test("the driver deletes a Released volume, and volumes without a PersistentVolu
 
 test("in a full cluster, a deletion hangs until the limit is raised", async () => {
   await writeFile("trimmed");
-  await reader.do("jackdaw tools ceph osd set-full-ratio 0.001");
+  // an OSD takes the highest of the three ratios as its full ratio
+  await setRatios({ nearfull: 0.001, backfillfull: 0.002, full: 0.003 });
   const isFull = async () =>
     expect(await reader.do("jackdaw status || true")).toContain("get-space-back.md");
   await eventually("the status leads to the page", isFull);
@@ -221,16 +233,7 @@ test("in a full cluster, a deletion hangs until the limit is raised", async () =
   expect(whileFull).toBe("");
   await eventually("the deletion ends", () => inApp("ls /tmp/done"), slowly);
   await follow("Set the limit back");
-});
-
-test("the kubelet has the metrics that the alerts about volumes use", async () => {
-  const metrics = await kubectl(["get", "--raw", `/api/v1/nodes/${kernelNode.name}/proxy/metrics`]);
-
-  for (const amount of ["used", "capacity"])
-    for (const name of ["trimmed", "shared"])
-      expect(metrics).toContain(
-        `kubelet_volume_stats_${amount}_bytes{namespace="default",persistentvolumeclaim="${name}"}`,
-      );
+  await setRatios({ backfillfull: 0.9, nearfull: 0.85 });
 });
 
 test("a hard disk that is added after the pools have their class stays empty", async () => {

@@ -144,10 +144,18 @@ function portMarks(plan: Plan, facts: NodeFacts): Mark[] {
       (call) =>
         `${sayCaller(call.caller)} to ${call.daemon ?? node} (${sayAddress(call)}): ${call.failure}`,
     );
-    return failed("ports", [...calls.map(nodeOf), ...(node === undefined ? [] : [node])], {
+    // if no caller gets through, the fault is not with the callers
+    const addresses = new Set(calls.map(sayAddress));
+    const isClosedToAll =
+      node !== undefined &&
+      distinct(calls.map(nodeOf)).length > 1 &&
+      all.every((call) => isBlocked(call) || !addresses.has(sayAddress(call)));
+    const from = isClosedToAll ? "any node that has tried" : sayObjects(callers);
+    const blamed = [isClosedToAll ? [] : calls.map(nodeOf), node ?? []].flat();
+    return failed("ports", blamed, {
       severity: "fault",
       code: "PortBlocked",
-      summary: `${what}${node ? ` on ${node}` : ""} cannot be reached from ${sayObjects(callers)}`,
+      summary: `${what}${node ? ` on ${node}` : ""} cannot be reached from ${from}`,
       evidence,
       help: helpWithPorts(plan, calls),
     });

@@ -124,6 +124,18 @@ describe("the nodes", () => {
     expect(mounters()).toEqual(["node2", "node3"]);
   });
 
+  test("are not blamed for a port that none of them reaches, but mount nothing", async () => {
+    const { report, around, mounters } = await probeScene();
+    around.reach = (_from, to) => (to.daemon === "osd.3" ? timedOut : {});
+
+    const { problems } = await report(block);
+
+    expect(problems).toMatchObject([
+      { summary: expect.stringContaining("from any node"), nodes: [expect.any(String)] },
+    ]);
+    expect(mounters()).toEqual([]);
+  });
+
   test("all mount nothing if several miss one node, and not each has called it", async () => {
     const { report, around, mounters } = await probeScene();
     around.reach = (from, to) => (from !== "node3" && to.daemon === "mon.a" ? timedOut : {});

@@ -12,7 +12,7 @@ import {
   whenSmallClusterIsReady,
 } from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually, rest } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, getObject, kubectl } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
@@ -136,6 +136,9 @@ test("a deleted file keeps its space until the volume is trimmed", async () => {
   expect(before).toBeGreaterThan(64);
   const inPool = await eventually("Ceph has counted the file", async () => {
     const counted = await stored();
+    // while the figure still rises, it has only a part of the file
+    await rest(6000);
+    expect(await stored()).toBeLessThan(counted + 8);
     expect(counted).toBeGreaterThan(64);
     return counted;
   });
@@ -202,11 +205,22 @@ test("the driver deletes a Released volume, and volumes without a PersistentVolu
   );
 
   await follow("Delete Released volumes", { VOLUME: released });
+  const [writeOrphans = "", deleteOne = ""] = commandsOf(
+    "docs/get-space-back.md",
+    "Delete volumes without a PersistentVolume",
+  );
+  const rows = (await usage()).volumes;
+  const [image, subvolume] = ["orphan", "shared-orphan"].map(
+    (name) => rows.find((it) => it.claim === `default/${name}`)?.name,
+  );
   // the image was never mounted, so it does not show its volumeMode
-  const image = (await usage()).volumes.find((it) => it.claim === "default/orphan")?.name;
-  await follow("Delete volumes without a PersistentVolume", {
-    "recover volumes": `recover volumes --mode ${image}=Block`,
-  });
+  await reader.do(`${writeOrphans.trim()} --mode ${image}=Block --claim ${image}=default/unused`);
+  const printed = (await reader.do("cat orphans.yaml")).split("---\n");
+  for (const line of [`imageName: ${image}`, `subvolumeName: ${subvolume}`]) {
+    expect(printed).toContainEqual(expect.stringContaining(line));
+    await reader.write("delete.yaml", printed.find((text) => text.includes(line)) ?? "");
+    await reader.do(deleteOne);
+  }
 
   const areGone = async () => {
     expect(await states()).toEqual([undefined, undefined, undefined]);
@@ -255,20 +269,30 @@ test("a hard disk that is added after the pools have their class stays empty", a
   await patch("cephfilesystem ceph-filesystem", ofFilesystem, "json");
   const ofStore = ["metadataPool", "dataPool"].flatMap(setClass);
   await patch("cephobjectstore ceph-objectstore", ofStore, "json");
+  const oneCopy = { size: 1, requireSafeReplicaSize: false };
+  const createPool = (name: string, spec: object) =>
+    applyObjects({
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephBlockPool",
+      metadata: { namespace, name },
+      spec: { ...spec, replicated: oneCopy },
+    });
+  await createPool("builtin-mgr", { name: ".mgr", deviceClass: "ssd", enableCrushUpdates: true });
   const areOnFlash = async () => expect(await poolsWithoutClass()).toEqual([]);
   await eventually("all pools have the class", areOnFlash, slowly);
 
   const hardDisk = { name: await testCluster.addDisk(1), config: { deviceClass: "hdd" } };
   const nodes = [{ name: "node1", devices: [flashDisk, hardDisk] }];
   await patch(`cephcluster ${clusterName}`, { spec: { storage: { nodes } } });
-  const spec = { deviceClass: "hdd", replicated: { size: 1, requireSafeReplicaSize: false } };
-  const metadata = { namespace, name: "bulk" };
-  await applyObjects({ apiVersion: "ceph.rook.io/v1", kind: "CephBlockPool", metadata, spec });
+  await createPool("bulk", { deviceClass: "hdd" });
 
   const areApart = async () => {
     const { groups } = await json<Capacity>("capacity");
     const ofHardDisk = groups.find(({ roots }) => roots.includes("default~hdd"));
     expect(ofHardDisk).toMatchObject({ osds: 1, overlaps: false, pools: [{ name: "bulk" }] });
+    // the groups leave .mgr out, but a loss does not
+    const { without } = await json<Capacity>("capacity --without osd.1");
+    expect(without?.lostPools).toEqual(["bulk"]);
   };
   await eventually("only the new pool uses the hard disk", areApart, { ...slowly, seconds: 240 });
 });

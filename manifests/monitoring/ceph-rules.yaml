@@ -569,7 +569,7 @@ spec:
             oid: 1.3.6.1.4.1.50495.1.2.1.9.1
           annotations:
             summary: A pool of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write to it
-            description: "Ceph holds all writes to a pool that has reached its quota, or has a full OSD. Raise `quotas` in the pool's spec, add disks, or delete data; see the usage: `ceph df detail`. `jackdaw status` shows the details."
+            description: "Ceph holds all writes to a pool that has reached its quota, or has a full OSD. Raise `quotas` in the pool's spec, add disks, or delete data (docs/get-space-back.md); see the usage: `ceph df detail`. `jackdaw status` shows the details."
         - alert: CephPoolNearFull
           expr: max by (cluster) (ceph_health_detail{name="POOL_NEARFULL"}) == 1
           for: 5m

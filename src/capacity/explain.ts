@@ -1,5 +1,6 @@
 // Words that the operator and the commands share.
 
+import { splitRoot } from "../ceph/commands/crush-map.ts";
 import { sayObjects } from "../text.ts";
 
 /** `osd.3 on node2`. */
@@ -11,7 +12,7 @@ export function sayOsd({ osd, host }: { osd: number; host: string | undefined })
 export function sayDisks(roots: readonly string[]): string {
   if (roots.includes("default")) return "all disks";
   const parts = roots.map((taken) => {
-    const [root, deviceClass] = taken.split("~");
+    const { root, deviceClass } = splitRoot(taken);
     if (deviceClass === undefined) return `root ${root}`;
     return root === "default" ? `class ${deviceClass}` : `class ${deviceClass} in root ${root}`;
   });

@@ -2,6 +2,7 @@
 // of the rules with the weights of the OSDs, and does not compute CRUSH's hashes.
 
 import type { CrushBucket, CrushMap, CrushRule, CrushStep } from "../ceph/commands/crush.ts";
+import { type CrushWalker, splitRoot, walkerOf } from "../ceph/commands/crush-map.ts";
 import { isErasureCoded, type PoolDetail } from "../ceph/commands/pool.ts";
 import type { SpaceFacts } from "./observe.ts";
 
@@ -20,7 +21,7 @@ export interface Disk {
   /** In bytes. `used` includes the OSD's own data, and `data` has only that of pools. */
   readonly used: number;
   readonly data: number;
-  /** The PGs that it stores, also while it is out; 0 while it is down. */
+  /** The PGs that it stores, also while it is out; 0 while it is down and in. */
   readonly pgs: number;
 }
 
@@ -87,9 +88,6 @@ export function highest<T>(items: Iterable<T>, scoreOf: (item: T) => number): T 
   return best?.item;
 }
 
-/** The id of a pool, which Ceph's answers have under two names. */
-export const idOf = ({ pool, pool_id }: PoolDetail): number => Number(pool ?? pool_id);
-
 /** 1 for a replicated pool, and `k` for an erasure coded one; undefined if its profile has none. */
 export function dataChunksOf(
   { dataChunks }: Pick<SpaceFacts, "dataChunks">,
@@ -102,10 +100,25 @@ export function dataChunksOf(
 export const shareOf = (spread: Spread, domain: Domain, disk: Disk): number =>
   (spread.share * domain.share * disk.weight) / domain.weight;
 
-/** Follows the rule of each pool. The time grows with the OSDs, times the different rules. */
+/**
+ * Follows the rule of each pool, for the estimate of the room. The time grows with the OSDs, times
+ * the different rules.
+ */
 export function layOut(facts: SpaceFacts): Layouts {
-  const { crush, osdMap } = facts;
-  const disks = disksOf(facts);
+  return layOutDisks(facts, disksOf(facts, 0));
+}
+
+/**
+ * Like `layOut`, for the estimates of losses: an OSD that is down and out keeps its place for as
+ * long as Ceph has copies to restore. Ceph does not say whose copies these are, so each OSD that
+ * is down gets an equal part of the degraded PGs.
+ */
+export function layOutForLosses(facts: SpaceFacts): Layouts {
+  const down = facts.osdMap.osds.filter(({ up }) => up === 0).length;
+  return layOutDisks(facts, disksOf(facts, facts.degradedPgs / Math.max(down, 1)));
+}
+
+function layOutDisks({ crush, osdMap }: SpaceFacts, disks: readonly Disk[]): Layouts {
   const tree = treeOf(crush, disks);
   const rules = new Map(crush.rules.map((rule) => [rule.rule_id, rule]));
   // the operators give each pool a rule of its own, and most of these are equal
@@ -127,7 +140,8 @@ export function layOut(facts: SpaceFacts): Layouts {
 /** Ceph keeps a copy of each bucket for each device class, such as `node1~ssd`. */
 const isShadow = ({ name }: CrushBucket) => name.includes("~");
 
-function disksOf({ crush, osdMap, use }: SpaceFacts): Disk[] {
+/** `pgsOfDead` is the number of PGs that each OSD that is down and out is taken to have left. */
+function disksOf({ crush, osdMap, use }: SpaceFacts, pgsOfDead: number): Disk[] {
   const hosts = new Map<number, string>();
   for (const bucket of crush.buckets)
     if (bucket.type_name === "host" && !isShadow(bucket))
@@ -136,13 +150,14 @@ function disksOf({ crush, osdMap, use }: SpaceFacts): Disk[] {
   const reports = new Map(use.map((report) => [report.id, report]));
   return osdMap.osds.map(({ osd: id, up, in: isIn, weight: override }) => {
     const report = reports.get(id);
-    const isBeingEmptied = isIn === 0 && up === 1 && (report?.pgs ?? 0) > 0;
+    const pgs = isIn === 0 && up === 0 ? pgsOfDead : (report?.pgs ?? 0);
+    const isBeingEmptied = isIn === 0 && pgs > 0;
     return {
       id,
       host: hosts.get(id),
       deviceClass: classes.get(id),
       weight: (report?.crush_weight ?? 0) * (isBeingEmptied ? 1 : override),
-      pgs: report?.pgs ?? 0,
+      pgs,
       isUp: up === 1,
       isIn: isIn === 1,
       size: (report?.kb ?? 0) * 1024,
@@ -152,26 +167,18 @@ function disksOf({ crush, osdMap, use }: SpaceFacts): Disk[] {
   });
 }
 
-interface Tree {
+interface Tree extends CrushWalker {
   readonly named: (name: string) => CrushBucket | undefined;
   readonly nameOf: (id: number) => string;
   readonly disksBelow: (id: number) => Disk[];
-  /** The ids of the buckets or OSDs of a type, below a bucket. */
-  readonly itemsBelow: (id: number, type: string) => number[];
-  /** What the map calls the type of OSDs. */
-  readonly leafType: string;
 }
 
-function treeOf({ buckets, types }: CrushMap, disks: readonly Disk[]): Tree {
+function treeOf(crush: CrushMap, disks: readonly Disk[]): Tree {
+  const { buckets } = crush;
   const byId = new Map(buckets.map((bucket) => [bucket.id, bucket]));
   const byName = new Map(buckets.map((bucket) => [bucket.name, bucket]));
   const disksById = new Map(disks.map((disk) => [disk.id, disk]));
-  const leafType = types.find(({ type_id }) => type_id === 0)?.name ?? "osd";
-  const itemsBelow = (parent: number, type: string): number[] =>
-    (byId.get(parent)?.items ?? []).flatMap(({ id }) => {
-      const typeOfItem = id >= 0 ? leafType : byId.get(id)?.type_name;
-      return typeOfItem === type ? id : itemsBelow(id, type);
-    });
+  const { itemsBelow, leafType } = walkerOf(crush);
   return {
     named: (name) => byName.get(name),
     nameOf: (id) => byId.get(id)?.name ?? `osd.${id}`,
@@ -219,7 +226,7 @@ function layoutOf(tree: Tree, rule: CrushRule, size: number, pools: PoolDetail[]
 
 /** The bucket that a rule takes, and the disks of its device class that have a weight. */
 function startAt(tree: Tree, root: string) {
-  const [name = root, deviceClass] = root.split("~");
+  const { root: name, deviceClass } = splitRoot(root);
   const isTaken = (disk: Disk) =>
     disk.weight > 0 && (deviceClass === undefined || disk.deviceClass === deviceClass);
   return {
@@ -282,7 +289,8 @@ function descend(tree: Tree, descent: Descent, counts: number[], allCopies: numb
       }),
     );
     // the copies for a bucket that does not exist have no place
-    const homeless = { ...visited, copies: copiesEach, domainType, domains: [], leafTries };
+    const unplaced = copies - items.length * copiesEach;
+    const homeless = { ...visited, copies: unplaced, domainType, domains: [], leafTries };
     return items.length < needed ? [...found, homeless] : found;
   };
   return visit(top, 0, { copies: allCopies, share: 1, hasSpare: false });

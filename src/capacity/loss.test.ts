@@ -1,17 +1,18 @@
 import { expect, test } from "@jest/globals";
 import { hostsOf, spaceFacts, stepsOf } from "../../test/support/space-facts.ts";
-import { layOut } from "./layout.ts";
+import type { Ceph, CephCommand } from "../ceph/ceph.ts";
+import { layOutForLosses } from "./layout.ts";
 import { lossModel, mayFillAnother } from "./loss.ts";
-import type { SpaceFacts } from "./observe.ts";
+import { observeSpace, type SpaceFacts } from "./observe.ts";
 
 function without(facts: SpaceFacts, ...ids: number[]) {
-  const layouts = layOut(facts);
+  const layouts = layOutForLosses(facts);
   const loss = lossModel(facts, layouts).without(layouts.disks.filter((it) => ids.includes(it.id)));
   return { ...loss, osd: loss.fullest?.osd, percent: Math.round(100 * (loss.fullest?.ratio ?? 0)) };
 }
 
 function worstDisk(facts: SpaceFacts) {
-  const layouts = layOut(facts);
+  const layouts = layOutForLosses(facts);
   return lossModel(facts, layouts).worstOf(layouts.disks.map((disk) => ({ disks: [disk] })))?.loss;
 }
 
@@ -99,6 +100,66 @@ test("an OSD that is down or being emptied counts as lost, with the data that it
   expect(without(first("out"), 1)).toMatchObject({ osd: 2, percent: 75 });
   expect(without(first("down"), 3).stoppedPools).toEqual(["images"]);
   expect(without(first("out"), 3).stoppedPools).toEqual([]);
+});
+
+test("a dead OSD that Ceph has marked out counts until its copies are restored", () => {
+  const withDead = (sizes: Record<string, number[]>, degradedPgs: number) => {
+    const disks = hostsOf(sizes, 0.6).map((disk, id) =>
+      id === 0 ? { ...disk, state: "downAndOut" as const } : disk,
+    );
+    const stored = 60 * (sizes["a"]?.length ?? 0);
+    return { ...spaceFacts(disks, [{ pool_name: "images", stored }]), degradedPgs };
+  };
+
+  // it had 16 of the 32 PGs
+  expect(without(withDead(pairs, 16), 0)).toMatchObject({ outcome: "outOfRoom", percent: 120 });
+  expect(without(withDead(pairs, 4), 0)).toMatchObject({ outcome: "restores", percent: 75 });
+  expect(without(withDead(pairs, 16), 2).stoppedPools).toEqual(["images"]);
+  expect(without(withDead(pairs, 0), 2).stoppedPools).toEqual([]);
+  expect(without(withDead({ a: [100], b: [100], c: [100] }, 32), 0).outcome).toBe("copiesMissing");
+});
+
+test("the degraded PGs are counted only while an OSD is down and out", async () => {
+  const pgs_by_state = [
+    { state_name: "active+clean", count: 16 },
+    { state_name: "active+undersized+degraded+remapped+backfill_toofull", count: 16 },
+  ];
+  const answers: Record<string, object> = {
+    status: { pgmap: { pgs_by_state } },
+    df: { pools: [] },
+  };
+  const ceph = { command: async ({ prefix }: CephCommand) => answers[prefix] } as Ceph;
+  const degradedWith = async (state: "down" | "downAndOut") =>
+    (await observeSpace(ceph, spaceFacts([{ host: "a", size: 100, state }]))).degradedPgs;
+
+  expect([await degradedWith("down"), await degradedWith("downAndOut")]).toEqual([0, 16]);
+});
+
+test("the only copy is lost with a failed disk, but needs room if the OSD is removed", () => {
+  const pool = { pool_name: "single", size: 1, min_size: 1 };
+  const facts = spaceFacts(hostsOf({ a: [100, 100] }, 0.5), [pool]);
+  const layouts = layOutForLosses(facts);
+
+  expect(without(facts, 0)).toMatchObject({
+    outcome: "copiesMissing",
+    percent: 50,
+    lostPools: ["single"],
+  });
+  expect(lossModel(facts, layouts).afterRemovalOf(layouts.disks.slice(0, 1))).toMatchObject({
+    outcome: "outOfRoom",
+    lostPools: [],
+  });
+});
+
+test("the copies of a host that is gone also lack in the loss of a disk elsewhere", () => {
+  const steps = stepsOf("default", "choose_firstn 0 host", "chooseleaf_firstn 2 osd");
+  const pool = { pool_name: "twice", size: 4, steps };
+
+  expect(without(spaceFacts(hostsOf({ a: [100, 100, 100] }, 0.1), [pool]), 0)).toMatchObject({
+    outcome: "copiesMissing",
+    stoppedPools: ["twice"],
+    lostPools: [],
+  });
 });
 
 test("with two copies in each zone, copies stay in their zone", () => {

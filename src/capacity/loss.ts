@@ -8,13 +8,13 @@
 // 4. An OSD that would pass `backfillfull_ratio` refuses the copy.
 
 import type { OsdMap, OsdUse } from "../ceph/commands/osd.ts";
+import { idOfPool } from "../ceph/commands/pool.ts";
 import { onceFor } from "../daemons/lookups.ts";
 import {
   type Disk,
   type Domain,
   dataChunksOf,
   highest,
-  idOf,
   type Layout,
   type Layouts,
   type Spread,
@@ -29,7 +29,7 @@ export interface Loss {
   /**
    * - `restores`: Ceph restores all copies.
    * - `outOfRoom`: an OSD that must take copies would become too full.
-   * - `copiesMissing`: some copies have no place until the hardware returns.
+   * - `copiesMissing`: some copies have no place, or no source, until the hardware returns.
    * - `unknown`: the OSDs have data of a pool whose rule the model cannot follow.
    */
   readonly outcome: "restores" | "outOfRoom" | "copiesMissing" | "unknown";
@@ -46,10 +46,16 @@ export interface Loss {
   readonly lostPools: readonly string[];
 }
 
-/** Estimates losses in one cluster. OSDs that are down or being emptied count as lost already. */
+/**
+ * Estimates losses in one cluster. OSDs that are down or being emptied count as lost already, until
+ * Ceph has all their data elsewhere.
+ */
 export interface LossModel {
   readonly leaving: readonly Disk[];
+  /** The disks fail, so their data can only be restored from other copies. */
   readonly without: (disks: readonly Disk[]) => Loss;
+  /** The disks are removed, and those that still run hand their data over first. */
+  readonly afterRemovalOf: (disks: readonly Disk[]) => Loss;
   /**
    * The case that ends worst, with its loss; undefined if none has a disk in use. Running out of
    * room is worst, then lost pools, stopped pools, missing copies, and the fullest OSD.
@@ -74,6 +80,8 @@ interface Model {
   readonly unfollowed: ReadonlySet<Disk>;
   /** For each spread, the sum of `pullOf` over its domains. */
   readonly pulls: ReadonlyMap<Spread, number>;
+  /** The spreads of each layout that have fewer domains than copies even now. */
+  readonly shortSpreads: ReadonlyMap<Layout, readonly Spread[]>;
   readonly backfillRatio: number;
   readonly dataChunks: SpaceFacts["dataChunks"];
 }
@@ -90,24 +98,35 @@ export function lossModel(facts: SpaceFacts, { disks, layouts }: Layouts): LossM
     seats: seatsOf(facts, layouts),
     unfollowed: new Set(layouts.flatMap((layout) => (layout.spreads ? [] : layout.disks))),
     pulls: new Map(spreads.map((it) => [it, sumOf(it.domains, (each) => pullOf(each))])),
+    shortSpreads: new Map(layouts.map((it) => [it, it.spreads?.filter(isShortForGood) ?? []])),
     backfillRatio: facts.osdMap.backfillfull_ratio,
     dataChunks: facts.dataChunks,
   };
   const leaving = disks.filter(({ weight, isUp, isIn }) => weight > 0 && (!isUp || !isIn));
-  const without = (lost: readonly Disk[]) =>
-    estimate(model, lost, leaving, (spread) => spread.domains.flatMap((domain) => domain.disks));
+  const everyDisk: Watch = (spread) => spread.domains.flatMap((domain) => domain.disks);
+  const without = (asked: readonly Disk[]) =>
+    estimate(model, { asked, leaving, isFailure: true }, everyDisk);
+  const afterRemovalOf = (asked: readonly Disk[]) =>
+    estimate(model, { asked, leaving, isFailure: false }, everyDisk);
   const worstOf: LossModel["worstOf"] = (cases) => {
     const inUse = cases.filter((each) => each.disks.some(({ weight }) => weight > 0));
     const fullestNear = nearbyFullest();
+    const roughly = (asked: readonly Disk[]) =>
+      estimate(model, { asked, leaving: [], isFailure: true }, fullestNear);
     const likely = inUse
-      .map((each) => ({ each, harm: harmOf(estimate(model, each.disks, [], fullestNear)) }))
+      .map((each) => ({ each, harm: harmOf(roughly(each.disks)) }))
       .sort((a, b) => b.harm - a.harm)
       .slice(0, finalists)
       .map(({ each }) => ({ worst: each, loss: without(each.disks) }));
     return highest(likely, ({ loss }) => harmOf(loss));
   };
-  return { leaving, without, worstOf };
+  return { leaving, without, afterRemovalOf, worstOf };
 }
+
+/** The copies of a spread that have no domain, before any loss. */
+const unplacedIn = ({ copies, domains }: Spread) => Math.max(0, copies - domains.length);
+
+const isShortForGood = (spread: Spread) => unplacedIn(spread) > 0 && !spread.hasSpare;
 
 /**
  * Whether the loss of one OSD may fill another without a warning of Ceph. That is not so if even
@@ -147,7 +166,7 @@ function seatsOf(facts: SpaceFacts, layouts: readonly Layout[]): Map<Disk, Seat[
   for (const layout of layouts) {
     const allPgs = sumOf(layout.pools, ({ pg_num }) => pg_num);
     // a byte for each PG, so that the data is also divided while all pools report nothing
-    const allBytes = allPgs + sumOf(layout.pools, (pool) => rawBytes.get(idOf(pool)) ?? 0);
+    const allBytes = allPgs + sumOf(layout.pools, (pool) => rawBytes.get(idOfPool(pool)) ?? 0);
     for (const spread of layout.spreads ?? [])
       for (const domain of spread.domains)
         for (const disk of domain.disks) {
@@ -158,7 +177,9 @@ function seatsOf(facts: SpaceFacts, layouts: readonly Layout[]): Map<Disk, Seat[
         }
   }
   const scaled = [...expected].map(([disk, seats]): [Disk, Seat[]] => {
-    const byPgs = disk.pgs > 0 ? disk.pgs / sumOf(seats, ({ pgs }) => pgs) : 1;
+    const partLeft = disk.pgs > 0 ? disk.pgs / sumOf(seats, ({ pgs }) => pgs) : 1;
+    // the PGs of a dead OSD are a guess, which may include those that others lack
+    const byPgs = disk.isUp ? partLeft : Math.min(partLeft, 1);
     const scale = disk.size > 0 ? disk.data / sumOf(seats, ({ bytes }) => bytes) : byPgs;
     return [disk, seats.map((seat) => ({ ...seat, bytes: seat.bytes * scale }))];
   });
@@ -202,14 +223,17 @@ function nearbyFullest(): Watch {
   };
 }
 
-function estimate(
-  model: Model,
-  asked: readonly Disk[],
-  leaving: readonly Disk[],
-  watch: Watch,
-): Loss {
-  const failed = new Set([...asked, ...leaving.filter(({ isUp }) => !isUp)]);
+/** The disks that an estimate goes without. */
+interface Question {
+  readonly asked: readonly Disk[];
+  readonly leaving: readonly Disk[];
+  /** Whether the asked disks stop at once, even if they still run. */
+  readonly isFailure: boolean;
+}
+
+function estimate(model: Model, { asked, leaving, isFailure }: Question, watch: Watch): Loss {
   const lost = new Set([...asked, ...leaving]);
+  const failed = new Set([...(isFailure ? asked : []), ...[...lost].filter(({ isUp }) => !isUp)]);
   const hitSpreads = hitsOf(model, lost, failed);
   const gainers = new Map<Spread, Gainer>();
   const lostCopies = new Map<Layout, number>();
@@ -222,13 +246,20 @@ function estimate(
     lacksPlace ||= isShort;
     isUnknown ||= isShort && spread.hasSpare;
     const failedDomains = [...hits.values()].filter(({ hasFailed }) => hasFailed).length;
-    const neverPlaced = Math.max(0, spread.copies - spread.domains.length);
-    const copies = Math.min(spread.copies, failedDomains + neverPlaced);
+    const copies = Math.min(spread.copies, failedDomains + unplacedIn(spread));
     lostCopies.set(layout, (lostCopies.get(layout) ?? 0) + copies);
     gainers.set(spread, gainerOf(model, spread, hits));
     for (const disk of watch(spread, hits, lost))
       if (disk.size > 0 && !lost.has(disk)) looked.add(disk);
   }
+  // the same PGs may already lack copies in other zones, which this loss does not touch
+  for (const [layout, copies] of lostCopies) {
+    const elsewhere = model.shortSpreads.get(layout)?.filter((it) => !hitSpreads.has(it)) ?? [];
+    lacksPlace ||= elsewhere.length > 0;
+    const missing = sumOf(elsewhere, (it) => Math.round(it.share * unplacedIn(it)));
+    lostCopies.set(layout, copies + missing);
+  }
+  const harmed = harmedPools(model, lostCopies);
   const after = [...looked].map((disk) => {
     const seats = model.seats.get(disk) ?? [];
     const gain = disk.weight * sumOf(seats, (it) => gainers.get(it.spread)?.(it.domain) ?? 0);
@@ -236,7 +267,7 @@ function estimate(
   });
   const refusing = after.filter(({ gain, ratio }) => gain >= 1 && ratio > model.backfillRatio);
   const top = highest(refusing.length > 0 ? refusing : after, ({ ratio }) => ratio);
-  const withRoom = lacksPlace ? "copiesMissing" : "restores";
+  const withRoom = lacksPlace || harmed.lostPools.length > 0 ? "copiesMissing" : "restores";
   const known = refusing.length > 0 ? "outOfRoom" : withRoom;
   return {
     osds: asked.map(({ id }) => id),
@@ -245,7 +276,7 @@ function estimate(
       top === undefined || isUnknown
         ? undefined
         : { osd: top.disk.id, host: top.disk.host, ratio: top.ratio },
-    ...harmedPools(model, lostCopies),
+    ...harmed,
   };
 }
 
@@ -257,7 +288,8 @@ function hitsOf({ seats }: Model, lost: ReadonlySet<Disk>, failed: ReadonlySet<D
       const hit = hits.get(domain) ?? { disks: 0, weight: 0, bytes: 0, hasFailed: false };
       hit.disks += 1;
       hit.weight += disk.weight;
-      hit.bytes += bytes;
+      // nothing restores the only copy
+      hit.bytes += layout.size === 1 && failed.has(disk) ? 0 : bytes;
       hit.hasFailed ||= failed.has(disk);
       spreads.set(spread, { layout, hits: hits.set(domain, hit) });
     }

@@ -1,5 +1,5 @@
 import type { Ceph } from "../ceph/ceph.ts";
-import type { CephStatus } from "../ceph/commands/cluster.ts";
+import { type CephStatus, clusterStatus } from "../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../ceph/commands/crush.ts";
 import { erasureCodeProfile } from "../ceph/commands/erasure-code.ts";
 import { type OsdMap, type OsdUse, osdDump, osdUse } from "../ceph/commands/osd.ts";
@@ -16,6 +16,8 @@ export interface SpaceFacts {
   readonly pools: readonly PoolUsage[];
   /** `k` of each erasure code profile that has one, by the profile's name. */
   readonly dataChunks: ReadonlyMap<string, number>;
+  /** The PGs that lack copies. They are counted only if an OSD is down and out, and else 0. */
+  readonly degradedPgs: number;
 }
 
 /** What the estimate of the room needs besides. */
@@ -44,7 +46,15 @@ export async function observeSpace(ceph: Ceph, known: Known = {}): Promise<Space
     const count = Number((await erasureCodeProfile(ceph, name))?.["k"]);
     return count > 0 ? [[name, count] as const] : [];
   });
-  return { crush, osdMap, use, pools, dataChunks: new Map(chunks.flat()) };
+  const hasDeadOsd = osdMap.osds.some((osd) => osd.up === 0 && osd.in === 0);
+  const degradedPgs = hasDeadOsd ? countDegraded(await clusterStatus(ceph)) : 0;
+  return { crush, osdMap, use, pools, dataChunks: new Map(chunks.flat()), degradedPgs };
+}
+
+function countDegraded({ pgmap }: CephStatus): number {
+  return (pgmap.pgs_by_state ?? [])
+    .filter(({ state_name }) => /degraded|undersized/.test(state_name))
+    .reduce((sum, { count }) => sum + count, 0);
 }
 
 /**
@@ -65,10 +75,13 @@ export async function observeRoom(ceph: Ceph, known: Known = {}): Promise<RoomFa
   return { ...space, pgs: pgs ?? [] };
 }
 
+/** The operator uses no disk below 5 GiB, and such a disk can take this much. */
+const fitsOnAnyOsd = 4 * 2 ** 30;
+
 /**
- * Whether an estimate is worth its questions: a mgr can answer them, and the OSDs hold more than a
- * GiB. With less, even the smallest OSD could take everything.
+ * Whether an estimate is worth its questions: a mgr can answer them, and the OSDs together hold
+ * more than the smallest OSD could take.
  */
 export function isWorthEstimating(status: CephStatus | undefined): boolean {
-  return status !== undefined && status.mgrmap.available && status.pgmap.bytes_used > 2 ** 30;
+  return status !== undefined && status.mgrmap.available && status.pgmap.bytes_used > fitsOnAnyOsd;
 }

@@ -2,7 +2,7 @@ import { expect, test } from "@jest/globals";
 import { GiB, hostsOf, spaceFacts, stepsOf } from "../../test/support/space-facts.ts";
 import { layOut } from "./layout.ts";
 import type { RoomFacts } from "./observe.ts";
-import { estimateRoom } from "./room.ts";
+import { estimateRoom, tightestPool } from "./room.ts";
 
 const roomOf = (facts: RoomFacts) => estimateRoom(facts, layOut(facts));
 /** The room of each pool in GiB, with its limit. */
@@ -131,4 +131,21 @@ test("the PGs count instead of the weights, unless the autoscaler will add more"
 
   expect(withMode("off")).toMatchObject([{ room: Math.round(95 / 0.75), type: "osd", osd: 0 }]);
   expect(withMode("on")).toMatchObject([{ room: 190 }]);
+});
+
+test("the pool with the least room stands for its group, unless a quota limits it", () => {
+  const facts = spaceFacts(even, [
+    { pool_name: "buckets", dataChunks: 2, stored: 20 },
+    { pool_name: "images", stored: 10 },
+    { pool_name: "limited", quota_max_bytes: GiB },
+  ]);
+
+  expect(roomOf(facts).groups.map(tightestPool)).toMatchObject([{ name: "images" }]);
+});
+
+test("the failure domain of a rule with two steps is the outer one", () => {
+  const steps = stepsOf("default", "choose_firstn 0 host", "chooseleaf_firstn 2 osd");
+  const facts = spaceFacts(even, [{ pool_name: "twice", size: 4, steps }]);
+
+  expect(roomOf(facts).groups[0]?.pools[0]?.failureDomain).toBe("host");
 });

@@ -1,13 +1,13 @@
 // How much more each pool can store. Ceph stops all writes to a pool when one of its OSDs is full,
 // so the OSD that fills first decides.
 
+import { failureDomainOf } from "../ceph/commands/crush-map.ts";
 import type { MappedPg } from "../ceph/commands/pg.ts";
-import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { idOfPool, type PoolDetail, poolOfMgrs } from "../ceph/commands/pool.ts";
 import {
   type Disk,
   dataChunksOf,
   highest,
-  idOf,
   type Layout,
   type Layouts,
   type Spread,
@@ -40,6 +40,7 @@ export interface PoolRoom {
   readonly dataChunks: number;
   /** Copies, or data and coding chunks. */
   readonly size: number;
+  /** The largest type of bucket over which its rule spreads them. */
   readonly failureDomain: string;
   /** What its rule takes, as in its group. */
   readonly roots: readonly string[];
@@ -79,9 +80,6 @@ export interface Room {
   readonly unknownPools: readonly UnknownPool[];
 }
 
-/** The mgr's pool has a few megabytes, and on its own it would be a group that nobody uses. */
-const mgrPool = ".mgr";
-
 /** Estimates the room of all pools that clients use. */
 export function estimateRoom(facts: RoomFacts, { layouts }: Layouts): Room {
   const stats = new Map(facts.pools.map(({ id, stats }) => [id, stats]));
@@ -91,7 +89,8 @@ export function estimateRoom(facts: RoomFacts, { layouts }: Layouts): Room {
     const byWeight = layout.spreads && fillOf(facts, layout, sharesByWeight(layout.spreads));
     const pools = layout.pools.flatMap((pool) => {
       const { pool_name: name } = pool;
-      if (name === mgrPool) return [];
+      // it has a few megabytes, and on its own it would be a group that nobody uses
+      if (name === poolOfMgrs) return [];
       const dataChunks = dataChunksOf(facts, pool);
       const isSilent = layout.disks.length > 0 && layout.disks.every(({ size }) => size === 0);
       if (byWeight === undefined || dataChunks === undefined || isSilent) {
@@ -100,14 +99,26 @@ export function estimateRoom(facts: RoomFacts, { layouts }: Layouts): Room {
         unknownPools.push({ name, rule: (rule ?? layout.rule).rule_name, why });
         return [];
       }
-      const placed = sharesByPgs(layout, pool, pgs.get(idOf(pool)) ?? []);
+      const placed = sharesByPgs(layout, pool, pgs.get(idOfPool(pool)) ?? []);
       const fill = placed === undefined ? byWeight : fillOf(facts, layout, placed);
-      const { stored = 0, objects = 0 } = stats.get(idOf(pool)) ?? {};
+      const { stored = 0, objects = 0 } = stats.get(idOfPool(pool)) ?? {};
       return roomOf(layout, pool, fill, { dataChunks, stored, objects });
     });
     return pools.length === 0 ? [] : { layout, pools };
   });
   return { groups: groupsOf(estimated), unknownPools };
+}
+
+/**
+ * The pool whose room stands for its group: the one with the least. Of pools with the same
+ * protection only the one that stores most counts, and a pool with a quota only if there is no
+ * other.
+ */
+export function tightestPool({ pools }: PoolGroup): PoolRoom | undefined {
+  const onDisks = pools.filter(({ limit }) => !isQuota(limit));
+  const alike = Map.groupBy(onDisks, ({ size, dataChunks }) => `${size}/${dataChunks}`);
+  const largest = [...alike.values()].flatMap(([first]) => first ?? []);
+  return highest(largest, ({ roomBytes }) => -roomBytes) ?? pools[0];
 }
 
 /** For each disk, the part of a pool's PGs that have a copy or chunk on it. */
@@ -195,7 +206,7 @@ function domainLimitOf({ spreads = [] }: Layout, first: Disk): Limit | undefined
 }
 
 function roomOf(
-  { spreads = [], size, roots }: Layout,
+  { spreads = [], size, roots, rule }: Layout,
   pool: PoolDetail,
   fill: Fill,
   { dataChunks, stored, objects }: Readonly<Record<"dataChunks" | "stored" | "objects", number>>,
@@ -219,7 +230,7 @@ function roomOf(
     name: pool.pool_name,
     dataChunks,
     size,
-    failureDomain: spreads[0]?.domainType ?? "",
+    failureDomain: failureDomainOf(rule) ?? "",
     roots,
     storedBytes: stored,
     roomBytes,

@@ -81,9 +81,12 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     change: { resources: { cleanup: { limits: { memory: "1Gi" }, requests: { memory: "2Gi" } } } },
   },
   DiskLossFillsAnother: {
-    start: { devices: { node1: ["sdb", "sdc"] } },
+    start: {
+      nodes: 3,
+      devices: { node1: ["sdb", "sdc"], node2: ["sdb", "sdc"], node3: ["sdb", "sdc"] },
+    },
     used: 0.5,
-    ...pool({ replicated: { size: 1, requireSafeReplicaSize: false } }),
+    ...pool({ failureDomain: "host", replicated: { size: 3 } }),
   },
   KernelsLackRule: pool({
     erasureCoded: {
@@ -155,7 +158,7 @@ async function sceneOf(code: HazardCode) {
     kube.mergePatch(CephCluster, keyOf(namespace), {
       metadata: { annotations: { [acceptAnnotation]: `Other, ${code}` } },
     });
-  return { ask, accept };
+  return { world, ask, accept };
 }
 
 describe("the operator and the commands agree", () => {
@@ -180,6 +183,19 @@ describe("the operator and the commands agree", () => {
     expect(accepted).toMatchObject({ check: [], files: [], status: [], plan: [] });
     expect(accepted.operator).not.toContain(message);
   });
+});
+
+test("without a mgr, only the space is not checked, and no question waits for one", async () => {
+  const { world } = await sceneOf("PoolSpansHardDisks");
+  await world.settle();
+  const { kube, ceph: connector } = world;
+  const state = connector.state();
+  if (state) state.mgrs = [];
+  const sources = { kube, connector, operatorNamespace: namespace, nodes: [] };
+
+  const seen = await observeHazards({ ...sources, operator: "jackdaw" }, await world.cluster());
+
+  expect(seen).toMatchObject({ silent: "mgr", hazards: [{ code: "PoolSpansHardDisks" }] });
 });
 
 test("Ceph refuses a pool with an MSR rule, and the status warns against Ceph's advice", async () => {

@@ -5,6 +5,7 @@ import { StorageClass } from "../api/object-bucket-claim/storage-class.ts";
 import { observeSpace } from "../capacity/observe.ts";
 import type { CephConnector } from "../ceph/ceph.ts";
 import { type CephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
+import { clusterStatus } from "../ceph/commands/cluster.ts";
 import { crushDump } from "../ceph/commands/crush.ts";
 import { withTimeout } from "../ceph/limits.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
@@ -93,11 +94,14 @@ interface Sources {
   readonly nodes: readonly Node[];
 }
 
-/** The hazards of one cluster. `isComplete` is false if its pools could not be judged. */
+/** The hazards of one cluster. */
 export interface ObservedHazards {
   readonly namespace: string;
   readonly hazards: readonly ObjectHazard[];
-  readonly isComplete: boolean;
+  /**
+   * Who did not answer. Without the mons no pool's disks are judged, and without a mgr no space.
+   */
+  readonly silent: "mons" | "mgr" | undefined;
 }
 
 /**
@@ -124,8 +128,9 @@ export async function observeHazards(
   const needsCrush = !isExternal(cluster) && objects.some(({ kind }) => withPools.includes(kind));
   const disks = needsCrush ? await askForDisks(sources, namespace) : {};
   const scene = { operator, cluster, objects, classes, override, nodes, operatorPods, ...disks };
-  const isComplete = !needsCrush || disks.space !== undefined;
-  return { namespace, hazards: hazardsOfCluster(scene), isComplete };
+  const hazards = hazardsOfCluster(scene);
+  if (!needsCrush || disks.space !== undefined) return { namespace, hazards, silent: undefined };
+  return { namespace, hazards, silent: disks.crush === undefined ? "mons" : "mgr" };
 }
 
 /** A fact is absent if Ceph does not answer, or if the user may not ask it. */
@@ -140,5 +145,7 @@ async function askForDisks(
   if (identity === undefined || mons.length === 0) return {};
   const ceph = withTimeout(connector.connect(identity), 5000);
   const crush = await orUndefined(crushDump(ceph));
-  return { crush, space: crush && (await orUndefined(observeSpace(ceph, { crush }))) };
+  if (crush === undefined) return {};
+  const hasMgr = (await orUndefined(clusterStatus(ceph)))?.mgrmap.available === true;
+  return { crush, space: hasMgr ? await orUndefined(observeSpace(ceph, { crush })) : undefined };
 }

@@ -32,6 +32,11 @@ export interface Hazard extends HazardFinding, Pick<HazardRule, "level" | "needs
 /** Its value lists the codes of hazards that the user accepts, with commas between them. */
 export const acceptAnnotation = "ceph.rook.io/accept-hazards";
 
+/** The codes that the annotation of this object accepts. */
+export function acceptedBy(object: KubeObject | undefined): string[] {
+  return object?.metadata.annotations?.[acceptAnnotation]?.split(/[\s,]+/) ?? [];
+}
+
 /**
  * The hazards of an object of any kind, without those that its annotation or that of its
  * CephCluster accepts. With `isPartial`, as for a patch, only rules for single fields apply.
@@ -39,9 +44,7 @@ export const acceptAnnotation = "ceph.rook.io/accept-hazards";
 export function findHazards(object: KubeObject, facts: HazardFacts, isPartial = false): Hazard[] {
   // charts fill in the settings for daemons, which an external cluster does not have
   if (object.kind === CephCluster.kind && isExternal(object as CephCluster)) return [];
-  const accepted = [object, facts.cluster].flatMap(
-    (each) => each?.metadata.annotations?.[acceptAnnotation]?.split(/[\s,]+/) ?? [],
-  );
+  const accepted = [object, facts.cluster].flatMap(acceptedBy);
   const rules = Object.entries(hazardRules) as [HazardCode, HazardRule][];
   return rules.flatMap(([code, { kinds, under, level, needs, find }]) => {
     const applies =

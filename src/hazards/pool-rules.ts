@@ -1,5 +1,6 @@
 import { hybridOf, type PoolSpec, sizeOf } from "../api/shared/pool-spec.ts";
 import type { CrushMap } from "../ceph/commands/crush.ts";
+import { walkerOf } from "../ceph/commands/crush-map.ts";
 import type { KubeObject } from "../kube/index.ts";
 import { plural, sayObjects } from "../text.ts";
 import type { HazardFacts, HazardFinding, HazardRules } from "./hazard.ts";
@@ -81,11 +82,10 @@ function isMixed(devices: CrushMap["devices"]): boolean {
   return has("hdd") && (has("ssd") || has("nvme"));
 }
 
-function devicesBelow({ buckets, devices }: CrushMap, root: string): CrushMap["devices"] {
-  const byId = new Map(buckets.map((bucket) => [bucket.id, bucket]));
-  const osdsBelow = (id: number): number[] =>
-    id >= 0 ? [id] : (byId.get(id)?.items ?? []).flatMap((item) => osdsBelow(item.id));
+function devicesBelow(crush: CrushMap, root: string): CrushMap["devices"] {
+  const { buckets, devices } = crush;
+  const { itemsBelow, leafType } = walkerOf(crush);
   const top = buckets.find(({ name }) => name === root);
-  const osds = new Set(top === undefined ? [] : osdsBelow(top.id));
+  const osds = new Set(top === undefined ? [] : itemsBelow(top.id, leafType));
   return devices.filter(({ id }) => osds.has(id));
 }

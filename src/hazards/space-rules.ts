@@ -1,5 +1,4 @@
-import { sayOsd } from "../capacity/explain.ts";
-import { layOut } from "../capacity/layout.ts";
+import { layOutForLosses } from "../capacity/layout.ts";
 import { lossModel, mayFillAnother } from "../capacity/loss.ts";
 import type { SpaceFacts } from "../capacity/observe.ts";
 import { onceFor } from "../daemons/lookups.ts";
@@ -23,14 +22,16 @@ export const spaceRules = {
 /** `jackdaw status` asks several times, and a large cluster takes a moment. */
 const lossThatFills = onceFor((space: SpaceFacts): HazardFinding[] => {
   if (!mayFillAnother(space.use, space.osdMap)) return [];
-  const layouts = layOut(space);
+  const layouts = layOutForLosses(space);
   const model = lossModel(space, layouts);
   // While an OSD is down or being emptied, the next loss would be the second one, and each restart
   // of a node would raise this warning.
   if (model.leaving.length > 0) return [];
   const { loss } = model.worstOf(layouts.disks.map((disk) => ({ disks: [disk] }))) ?? {};
-  if (loss?.outcome !== "outOfRoom" || loss.fullest === undefined) return [];
-  // The message has no figures, because each change of it would be a new event.
-  const message = `if the disk of osd.${loss.osds.join()} fails, its data will not fit on ${sayOsd(loss.fullest)}, and Ceph cannot restore all copies; add a disk there or delete data, and see the figures with jackdaw capacity`;
+  if (loss?.outcome !== "outOfRoom") return [];
+  // The message has no figures and names no OSD: under writes, the worst disk changes from pass to
+  // pass, and each change of the message would be a new event.
+  const message =
+    "if one disk fails, its data may not fit on the OSDs that must take it, and Ceph cannot restore all copies; see which with jackdaw capacity, and add a disk there or get space back (docs/get-space-back.md)";
   return [{ field: "spec.storage", message }];
 });

@@ -1,4 +1,5 @@
 import type { CrushMap, CrushRule, SubDomains } from "../ceph/commands/crush.ts";
+import { failureDomainOf, splitRoot } from "../ceph/commands/crush-map.ts";
 
 /** The placement of a CRUSH rule. */
 export interface Places {
@@ -24,7 +25,7 @@ export function placesOf({ steps, type }: CrushRule): Places | undefined {
   if (more.length > 0) return undefined;
   const chosen = failureDomainOf({ steps });
   if (taken === undefined || chosen === undefined) return undefined;
-  const [root = taken, deviceClass] = taken.split("~");
+  const { root, deviceClass } = splitRoot(taken);
   const within = type === 1 ? subDomainsOf(steps) : undefined;
   return { root, deviceClass, failureDomain: chosen, ...(within === undefined ? {} : { within }) };
 }
@@ -52,14 +53,6 @@ function subDomainsOf(steps: CrushRule["steps"]): SubDomains | undefined {
   const [, second, ...more] = steps.filter(({ op }) => op.startsWith("choose"));
   const { num: copies = 0, type } = second ?? {};
   return copies > 1 && type !== undefined && more.length === 0 ? { copies, type } : undefined;
-}
-
-/**
- * The bucket type over which a rule spreads copies or chunks, the largest one if there are several;
- * undefined for a rule of an unknown form.
- */
-export function failureDomainOf({ steps }: Pick<CrushRule, "steps">): string | undefined {
-  return steps.find(({ op, type }) => op.startsWith("choose") && type !== undefined)?.type;
 }
 
 /**

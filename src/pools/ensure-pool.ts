@@ -10,6 +10,7 @@ import type { Ceph } from "../ceph/ceph.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { type CrushMap, type CrushRule, crushDump } from "../ceph/commands/crush.ts";
+import { failureDomainOf } from "../ceph/commands/crush-map.ts";
 import { noOsd, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
 import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
@@ -17,7 +18,7 @@ import { gate, nothing, type Permission, type Refusal } from "../reconcile/delet
 import { inactiveSeconds, observeInactive } from "../reconcile/health/observe.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
-import { countDomains, failureDomainOf, isPlain, placesOf } from "./crush-places.ts";
+import { countDomains, isPlain, placesOf } from "./crush-places.ts";
 import { ruleOf, wantedPlaces } from "./crush-rules.ts";
 import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
 import { sayLeftovers, sayRemark } from "./explain.ts";

@@ -7,7 +7,7 @@ import {
   type WantedPool,
 } from "../api/shared/pool-spec.ts";
 import type { CrushRule } from "../ceph/commands/crush.ts";
-import type { PoolDetail } from "../ceph/commands/pool.ts";
+import { type PoolDetail, poolOfMgrs } from "../ceph/commands/pool.ts";
 import {
   copiesEachOf,
   countDomains,
@@ -125,9 +125,6 @@ function isAskedFor(spec: PoolSpec): boolean {
     isErasureCoded(spec)
   );
 }
-
-/** The pool in which the mgrs store their data. */
-const poolOfMgrs = ".mgr";
 
 /**
  * The target placement of a pool that may move. Ceph created the mgrs' pool with a placement that

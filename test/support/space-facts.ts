@@ -15,8 +15,8 @@ export interface DiskSample {
   readonly size: number;
   readonly used?: number;
   readonly deviceClass?: string;
-  /** In both states, Ceph reports no bytes for the OSD. */
-  readonly state?: "down" | "out";
+  /** In all these states, Ceph reports no bytes for the OSD. */
+  readonly state?: "down" | "out" | "downAndOut";
   readonly pgs?: number;
 }
 
@@ -85,9 +85,9 @@ export function spaceFacts(
     nearfull_ratio: 0.85,
     osds: disks.map(({ state }, osd) => ({
       osd,
-      up: state === "down" ? 0 : 1,
-      in: state === "out" ? 0 : 1,
-      weight: state === "out" ? 0 : 1,
+      up: state === undefined || state === "out" ? 1 : 0,
+      in: state === undefined || state === "down" ? 1 : 0,
+      weight: state === undefined || state === "down" ? 1 : 0,
     })),
     pools: pools.map((pool, id) => ({
       pool: id,
@@ -130,6 +130,7 @@ export function spaceFacts(
     dataChunks: new Map(
       pools.flatMap((it) => (it.dataChunks ? [[it.pool_name, it.dataChunks]] : [])),
     ),
+    degradedPgs: 0,
     pgs: [],
   };
 }

@@ -84,6 +84,12 @@ export function hasFlag({ flags_names }: PoolDetail, flag: string): boolean {
 
 export const isErasureCoded = ({ type }: PoolDetail): boolean => type === 3;
 
+/** The id of a pool, which Ceph's answers have under two names. */
+export const idOfPool = ({ pool, pool_id }: PoolDetail): number => Number(pool ?? pool_id);
+
+/** The pool in which the mgrs store their data. */
+export const poolOfMgrs = ".mgr";
+
 export function poolDetails(ceph: Ceph): Promise<readonly PoolDetail[]> {
   return ceph.command({ prefix: "osd pool ls", detail: "detail" });
 }

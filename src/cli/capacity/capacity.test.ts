@@ -36,12 +36,13 @@ test("one screen has the room, its limit, the promises, and the worst disk and n
     █████████░░░░░░░░░░░ 600 GiB stored, room for about 675 GiB more
     The limit is the small host node3-lan, because all data needs each host.
     Ceph warns after 525 GiB more.
-    Claims have been promised 1.5 TiB, which is 225 GiB more than would fit.
+    Claims have been promised 1.5 TiB, at least 225 GiB more than would fit.
   archive (2+1 chunks by host)
     ████░░░░░░░░░░░░░░░░ 300 GiB stored, room for about 1.3 TiB more
     The limit is the small host node3-lan, because all data needs each host.
     Ceph warns after 1 TiB more.
-    Claims have been promised 400 GiB, which would fit.
+    Claims have been promised 400 GiB, which would not fit beside the other
+    pools' claims.
 
 Without the worst disk, osd.4
     ████████████████████ osd.5 on node3-lan at 150 %
@@ -51,11 +52,22 @@ Without the worst disk, osd.4
 Without the worst node, node1
     ██████████░░░░░░░░░░ osd.4 on node3-lan at 50 %
     Copies stay missing until the hardware returns.
-    Clients go on working.
+    The pools keep enough copies to serve, if the mons keep their quorum.
 
 All figures are estimates. Pools on the same disks share their room.
 "
 `);
+});
+
+test("claims that fit in each pool may not fit on the disks that the pools share", () => {
+  const verdictsFor = (images: string, archive: string) => {
+    const volumes = [volumeOf(images, { pool: "images" }), volumeOf(archive, { pool: "archive" })];
+    return screenOf({ ...world, volumes }).match(/which would (not fit|fit at best)/g);
+  };
+
+  // these need 80 % of each pool's room, and then 40 %
+  expect(verdictsFor("1140Gi", "1380Gi")).toEqual(Array(2).fill("which would not fit"));
+  expect(verdictsFor("870Gi", "840Gi")).toEqual(Array(2).fill("which would fit at best"));
 });
 
 test("--without takes OSDs and nodes together, and a node's name may have dots", () => {

@@ -1,4 +1,4 @@
-import { type Disk, idOf, type Layouts, layOut } from "../../capacity/layout.ts";
+import { type Disk, type Layouts, layOut, layOutForLosses } from "../../capacity/layout.ts";
 import { type Loss, lossModel } from "../../capacity/loss.ts";
 import {
   estimateRoom,
@@ -6,6 +6,7 @@ import {
   type PoolRoom,
   type UnknownPool,
 } from "../../capacity/room.ts";
+import { idOfPool } from "../../ceph/commands/pool.ts";
 import { crushName } from "../../kinds/ceph-cluster/for-commands.ts";
 import { parseQuantity } from "../../kube/index.ts";
 import { sayObjects } from "../../text.ts";
@@ -31,7 +32,7 @@ export interface Capacity {
   readonly ratios: Readonly<Record<"nearfull" | "backfillfull" | "full", number>>;
   readonly groups: readonly PromisedGroup[];
   readonly unknownPools: readonly UnknownPool[];
-  /** OSDs that are down, or out and not empty yet. Each loss includes them. */
+  /** OSDs that are down or out, and whose data Ceph has yet to move. Each loss includes them. */
   readonly leavingOsds: readonly number[];
   /** These two are absent with `--without`, and in a cluster without OSDs. */
   readonly worstDisk?: NamedLoss | undefined;
@@ -48,8 +49,9 @@ export interface Capacity {
  */
 export function decideCapacity(world: CapacityWorld, without: readonly string[]): Capacity {
   const { facts } = world;
-  const layouts = layOut(facts);
-  const { groups, unknownPools } = estimateRoom(facts, layouts);
+  const present = layOut(facts);
+  const { groups, unknownPools } = estimateRoom(facts, present);
+  const layouts = facts.degradedPgs === 0 ? present : layOutForLosses(facts);
   const promised = promisesOf(world);
   const withPromise = (pool: PoolRoom) => ({
     ...pool,
@@ -109,7 +111,7 @@ function disksNamed(
 /** The sum of the sizes of the PersistentVolumes, by the name of the pool that has their data. */
 function promisesOf({ facts, filesystems, volumes }: CapacityWorld) {
   if (volumes === undefined) return undefined;
-  const poolNames = new Map(facts.osdMap.pools.map((pool) => [idOf(pool), pool.pool_name]));
+  const poolNames = new Map(facts.osdMap.pools.map((pool) => [idOfPool(pool), pool.pool_name]));
   const firstPools = new Map(
     filesystems.map(({ mdsmap }) => [mdsmap.fs_name, poolNames.get(mdsmap.data_pools[0] ?? -1)]),
   );

@@ -38,9 +38,12 @@ function formatGroup(group: PromisedGroup, screen: Screen): string {
   const rows = Map.groupBy(pools, (pool) =>
     isQuota(pool.limit) ? pool.name : sayProtection(pool),
   );
+  // each row fills its part of the same disks; the room below a quota says nothing about those
+  const sharing = [...rows.values()].filter(([first]) => first && !isQuota(first.limit));
+  const fitTogether = sumOf(sharing, partToCome) <= 1;
   return [
     wrap(`${screen.paint("bold", `Pools on ${sayDisks(group.roots)}`)}: ${raw}`, screen.width),
-    ...[...rows.values()].flatMap((row) => formatPools(row, screen)),
+    ...[...rows.values()].flatMap((row) => formatPools(row, fitTogether, screen)),
   ].join("\n");
 }
 
@@ -52,7 +55,11 @@ function sayProtection({ size, dataChunks, failureDomain }: PromisedPool): strin
   return size === 1 ? parts : `${parts} by ${failureDomain}`;
 }
 
-function formatPools(pools: readonly PromisedPool[], screen: Screen): string[] {
+function formatPools(
+  pools: readonly PromisedPool[],
+  fitTogether: boolean,
+  screen: Screen,
+): string[] {
   const [first] = pools;
   if (first === undefined) return [];
   const { roomBytes: room, roomUntilWarningBytes: untilWarning, limit } = first;
@@ -65,7 +72,7 @@ function formatPools(pools: readonly PromisedPool[], screen: Screen): string[] {
   const sentences = [
     explainLimit(limit),
     ...(untilWarning < room ? [warning] : []),
-    ...explainPromises(pools, room),
+    ...explainPromises(pools, room, fitTogether),
   ];
   const names = sayObjects(pools.map(({ name }) => name));
   return [
@@ -94,13 +101,26 @@ function explainLimit(limit: Limit): string {
   }
 }
 
-function explainPromises(pools: readonly PromisedPool[], room: number): string[] {
+/** What the claims may still write, at the least: all that is stored is taken to be theirs. */
+const bytesToCome = (pools: readonly PromisedPool[]) =>
+  sumOf(pools, ({ promisedBytes = 0, storedBytes }) => Math.max(0, promisedBytes - storedBytes));
+
+/** The part of a row's room that its claims may still fill. */
+const partToCome = (pools: readonly PromisedPool[]) =>
+  bytesToCome(pools) / Math.max(1, pools[0]?.roomBytes ?? 0);
+
+function explainPromises(
+  pools: readonly PromisedPool[],
+  room: number,
+  fitTogether: boolean,
+): string[] {
   const promised = sumOf(pools, ({ promisedBytes = 0 }) => promisedBytes);
   if (promised === 0) return [];
-  const toCome = sumOf(pools, (pool) => Math.max(0, (pool.promisedBytes ?? 0) - pool.storedBytes));
-  const verdict =
-    toCome > room ? `which is ${saySize(toCome - room)} more than would fit` : "which would fit";
-  return [`Claims have been promised ${saySize(promised)}, ${verdict}.`];
+  const subject = `Claims have been promised ${saySize(promised)}`;
+  const excess = bytesToCome(pools) - room;
+  if (excess > 0) return [`${subject}, at least ${saySize(excess)} more than would fit.`];
+  if (!fitTogether) return [`${subject}, which would not fit beside the other pools' claims.`];
+  return [`${subject}, which would fit at best.`];
 }
 
 function formatLoss(
@@ -122,15 +142,13 @@ function formatLoss(
 }
 
 function explainOutcome(
-  { outcome, fullest, lostPools }: NamedLoss,
+  { outcome, fullest }: NamedLoss,
   { backfillfull }: Capacity["ratios"],
 ): string[] {
   switch (outcome) {
-    case "restores": {
+    case "restores":
       if (fullest === undefined) return ["No pool has data there."];
-      const what = lostPools.length === 0 ? "all copies" : "the data that still has a copy";
-      return [`Ceph restores ${what}, with the fullest OSD at ${sayPercent(fullest.ratio)}.`];
-    }
+      return [`Ceph restores all copies, with the fullest OSD at ${sayPercent(fullest.ratio)}.`];
     case "outOfRoom":
       return [
         `Ceph would run out of room: it stops restoring copies to an OSD at ${sayPercent(backfillfull)}.`,
@@ -147,7 +165,8 @@ function explainHarm({ outcome, stoppedPools, lostPools }: NamedLoss): string[] 
   const stopped = stoppedPools.filter((name) => !lostPools.includes(name));
   const sayPools = (names: readonly string[]) =>
     `${plural(names.length, "pool")} ${sayObjects(names)}`;
-  if (outcome === "copiesMissing" && stoppedPools.length === 0) return ["Clients go on working."];
+  if (outcome === "copiesMissing" && stoppedPools.length === 0)
+    return ["The pools keep enough copies to serve, if the mons keep their quorum."];
   return [
     ...(lostPools.length === 0
       ? []

@@ -115,14 +115,17 @@ function fences(seen: Installation): readonly Verdict[] {
 
 /** A cluster without hazards has no line. */
 function hazards(seen: Installation): readonly Verdict[] {
-  return need(seen.hazards).flatMap(({ namespace, hazards: found, isComplete }): Verdict[] => {
+  return need(seen.hazards).flatMap(({ namespace, hazards: found, silent }): Verdict[] => {
     const warnings = found.map(({ title, message, code }) => ({
       ...warning(`${title} in namespace ${namespace}: ${message} [${code}]`),
       code,
     }));
-    if (isComplete) return warnings;
-    const gap = `Ceph in namespace ${namespace} gave no answer, so its pools' disks are not checked`;
-    return [...warnings, { result: "unknown", message: gap }];
+    if (silent === undefined) return warnings;
+    const gaps = {
+      mons: `Ceph in namespace ${namespace} gave no answer, so its pools' disks are not checked`,
+      mgr: `no mgr in namespace ${namespace} answers, so the room for a lost disk is not checked`,
+    };
+    return [...warnings, { result: "unknown", message: gaps[silent] }];
   });
 }
 

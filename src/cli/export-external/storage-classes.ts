@@ -1,6 +1,6 @@
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import type { MonMap } from "../../ceph/commands/mon.ts";
-import { hasFlag, type PoolDetail } from "../../ceph/commands/pool.ts";
+import { hasFlag, isErasureCoded, type PoolDetail } from "../../ceph/commands/pool.ts";
 import { SettingsError } from "../read-flags.ts";
 
 /** What the consumer's StorageClasses are built from. */
@@ -52,8 +52,6 @@ export function storageClasses(input: StorageClassesInput): ExpandableClass[] {
     };
   });
 }
-
-const isErasureCoded = ({ type }: PoolDetail): boolean => type === 3;
 
 function rbdClasses({ pools, monmap }: StorageClassesInput): ClassPlan[] {
   // the kernel speaks msgr2 only with this option

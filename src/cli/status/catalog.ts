@@ -295,7 +295,7 @@ export const catalog = {
     },
     PoolQuotaReached: {
       meaning: "A pool has reached its quota, and Ceph holds its writes.",
-      remedy: "Raise `quotas` in the pool's spec, or delete data.",
+      remedy: "Raise `quotas` in the pool's spec, or [get space back](../get-space-back.md).",
     },
     PrimariesMoved: {
       meaning:
@@ -399,7 +399,7 @@ export const catalog = {
     },
     QuotaReached: {
       meaning: "Ceph refuses the driver for lack of space or quota.",
-      remedy: "Raise the quota, or delete data.",
+      remedy: "Raise the quota, or [get space back](../get-space-back.md).",
     },
     EncryptionFailed: {
       meaning: "The driver cannot encrypt or open a volume.",

@@ -2,7 +2,7 @@
 
 import { layOut } from "../../capacity/layout.ts";
 import type { RoomFacts } from "../../capacity/observe.ts";
-import { estimateRoom, isQuota } from "../../capacity/room.ts";
+import { estimateRoom, tightestPool } from "../../capacity/room.ts";
 import { compareCephVersions, parseCephVersion } from "../../ceph/ceph-version.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { classesOf, hasRegistered } from "../../csi/observe/drivers.ts";
@@ -115,10 +115,10 @@ export function cephFigures(
   };
 }
 
-/** A quota says nothing about the disks, so a pool that no quota limits stands for its group. */
 function roomIn(space: RoomFacts): Figures["room"] {
-  return estimateRoom(space, layOut(space)).groups.flatMap(({ roots, pools }) => {
-    const pool = pools.find(({ limit }) => !isQuota(limit)) ?? pools[0];
+  return estimateRoom(space, layOut(space)).groups.flatMap((group) => {
+    const { roots } = group;
+    const pool = tightestPool(group);
     return pool === undefined ? [] : { roots, pool: pool.name, roomBytes: pool.roomBytes };
   });
 }

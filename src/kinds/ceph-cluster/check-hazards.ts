@@ -4,9 +4,10 @@ import { mayFillAnother } from "../../capacity/loss.ts";
 import { isWorthEstimating, observeSpace } from "../../capacity/observe.ts";
 import type { CephVersion } from "../../ceph/ceph-version.ts";
 import { type OsdMap, osdUse } from "../../ceph/commands/osd.ts";
+import { withTimeout } from "../../ceph/limits.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { classesOf } from "../../csi/observe/drivers.ts";
-import { findHazards, type Hazard } from "../../hazards/find-hazards.ts";
+import { acceptedBy, findHazards, type Hazard } from "../../hazards/find-hazards.ts";
 import type { HazardFacts } from "../../hazards/hazard.ts";
 import { spaceRules } from "../../hazards/space-rules.ts";
 import {
@@ -52,18 +53,33 @@ export async function checkHazards(
  */
 const mostOsdsToWatch = 200;
 
+/** A mgr that hangs must not hold up the pass for a mere warning. */
+const spaceTimeoutMs = 5000;
+
+/** Whether a hazard of space can be reported, as far as the pass knows without a new question. */
+function mayHaveSpaceHazard({ cluster, ceph }: World, { osds }: OsdMap): boolean {
+  const accepted = acceptedBy(cluster);
+  const areAccepted = Object.keys(spaceRules).every((code) => accepted.includes(code));
+  // the hazard rests while an OSD is down, and while Ceph itself warns of a full one
+  const isOsdDown = osds.some((osd) => osd.up === 0 && osd.in === 1);
+  const checks = Object.keys(ceph?.status.health.checks ?? {});
+  const isOsdFull = checks.some((code) => /^OSD_(NEAR|BACKFILL)?FULL$/.test(code));
+  const isWatched = osds.length > 1 && osds.length <= mostOsdsToWatch;
+  return isWatched && !areAccepted && !isOsdDown && !isOsdFull && isWorthEstimating(ceph?.status);
+}
+
 /**
- * Reports the hazards that come from the data on the disks. It changes nothing. It asks Ceph one
- * question, and more only if the answer shows that a disk might fill. `osdMap` is that of this
- * pass.
+ * Reports the hazards that come from the data on the disks. It changes nothing. It asks Ceph at
+ * most one question, unless the answer shows that a disk might fill. `osdMap` is that of this pass.
  */
 export async function checkSpace(
-  { cluster, ceph: seen }: World,
-  { ceph }: Act,
+  world: World,
+  act: Act,
   osdMap: OsdMap | undefined,
 ): Promise<StepResult<never>> {
-  const isWatched = osdMap !== undefined && osdMap.osds.length <= mostOsdsToWatch;
-  if (!isWatched || !isWorthEstimating(seen?.status)) return hazardResult([]);
+  if (osdMap === undefined || !mayHaveSpaceHazard(world, osdMap)) return hazardResult([]);
+  const { cluster } = world;
+  const ceph = withTimeout(act.ceph, spaceTimeoutMs);
   const use = await orUndefined(osdUse(ceph));
   if (use === undefined || !mayFillAnother(use, osdMap)) return hazardResult([]);
   const space = await orUndefined(observeSpace(ceph, { osdMap, use }));

@@ -50,7 +50,7 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
         what: `Clients cannot write to ${pools}: ${plural(fault.pools.length, "it is full by its quota", "they are full by their quotas")}`,
         help: [
           advise(
-            "raise quotas in the spec, or delete data; see the usage",
+            "raise quotas in the spec, or delete data (docs/get-space-back.md); see the usage",
             command`ceph df detail`,
           ),
         ],

@@ -1,6 +1,6 @@
 import type { OsdMap } from "../../ceph/commands/osd.ts";
 import type { StuckPg } from "../../ceph/commands/pg.ts";
-import { hasFlag, type PoolDetail } from "../../ceph/commands/pool.ts";
+import { hasFlag, idOfPool, type PoolDetail } from "../../ceph/commands/pool.ts";
 import type { HealthFacts } from "./observe.ts";
 
 /** The faults by their harm, the worst first. Those before `unfound` stop clients. */
@@ -105,7 +105,7 @@ export function healthFaults(
 
   const idle = poolsWith(all, inactive);
   const ownIdle = idle.filter(({ pool_name }) => poolNames === undefined || asked.has(pool_name));
-  const ownIds = new Set(ownIdle.map(idOf));
+  const ownIds = new Set(ownIdle.map(idOfPool));
   const ownPgs = inactive.filter((pg) => ownIds.has(poolIdOf(pg)));
   const [first] = ownPgs;
   const total = ownIdle.reduce((sum, { pg_num }) => sum + pg_num, 0);
@@ -136,12 +136,11 @@ export function healthFaults(
   ];
 }
 
-const idOf = ({ pool, pool_id }: PoolDetail) => pool ?? pool_id;
 const poolIdOf = ({ pgid }: StuckPg) => Number.parseInt(pgid, 10);
 
 function poolsWith(pools: readonly PoolDetail[], pgs: readonly StuckPg[]): PoolDetail[] {
   const ids = new Set<number | undefined>(pgs.map(poolIdOf));
-  return pools.filter((pool) => ids.has(idOf(pool)));
+  return pools.filter((pool) => ids.has(idOfPool(pool)));
 }
 
 /** An OSD that is down or out keeps its state, but Ceph flags no pool because of it. */

@@ -26,7 +26,7 @@ export const healthReasons = {
   PoolQuotaReached: {
     severity: "outage",
     meaning: "a pool has reached its quota, and Ceph holds all writes to it. Reads still work",
-    helps: "raise `quotas` in the pool's spec, or delete data",
+    helps: "raise `quotas` in the pool's spec, or [get space back](../get-space-back.md)",
   },
 } as const satisfies Meanings;
 

@@ -175,16 +175,21 @@ export function pgsOn(state: SimState, osd: SimOsd): number {
 
 /** `osd df`. */
 export function osdUsage(state: SimState): unknown {
-  const nodes = byId(state).map((osd) => ({
-    id: osd.id,
-    name: `osd.${osd.id}`,
-    device_class: osd.deviceClass,
-    crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
-    kb: osd.up ? osd.sizeKib : 0,
-    kb_used: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,
-    kb_used_data: osd.up ? Math.round(osd.sizeKib * (osd.used ?? 0)) : 0,
-    pgs: osd.up ? pgsOn(state, osd) : 0,
-  }));
+  const nodes = byId(state).map((osd) => {
+    // an OSD that is out reports its PGs, but no bytes
+    const kb = osd.up && osd.in ? osd.sizeKib : 0;
+    const used = Math.round(kb * (osd.used ?? 0));
+    return {
+      id: osd.id,
+      name: `osd.${osd.id}`,
+      device_class: osd.deviceClass,
+      crush_weight: osd.location.length > 0 ? osd.crushWeight : 0,
+      kb,
+      kb_used: used,
+      kb_used_data: used,
+      pgs: osd.up ? pgsOn(state, osd) : 0,
+    };
+  });
   return { nodes, stray: [] };
 }
 

@@ -107,8 +107,8 @@ export const poolHandlers: Readonly<SimHandlers> = {
       stats: {
         stored: 0,
         objects: counted(state, pool),
-        kb_used: 0,
-        bytes_used: 0,
+        kb_used: rawKibOfEachPool(state),
+        bytes_used: rawKibOfEachPool(state) * 1024,
         percent_used: 0,
         max_avail: 0,
       },
@@ -354,4 +354,10 @@ function remove(call: SimCall): string {
     state.crushRules.splice(rule, 1);
   changeOsdMap(state, now);
   return "";
+}
+
+/** The simulation knows only how full the OSDs are, so each pool has an equal part of that. */
+function rawKibOfEachPool({ osds, pools }: SimState): number {
+  const all = [...osds.values()].reduce((sum, { sizeKib, used = 0 }) => sum + sizeKib * used, 0);
+  return Math.round(all / pools.length);
 }

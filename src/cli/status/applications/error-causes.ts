@@ -416,7 +416,9 @@ const ofAccess: readonly Row[] = [
       code: "QuotaReached",
       link: "Pool",
       because: "its pool or subvolume group is full, or has reached its quota",
-      help: [advise("raise the quota, or delete data", command`ceph df detail`)],
+      help: [
+        advise("raise the quota, or delete data (docs/get-space-back.md)", command`ceph df detail`),
+      ],
       follows: ["osdsFull", "quotaReached"],
     }),
   },

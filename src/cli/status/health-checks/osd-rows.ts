@@ -29,7 +29,7 @@ const bucketTypes: readonly string[] = [
   "ROOT",
 ];
 const raiseQuota: Readonly<Advice> = advise(
-  "raise `quotas` in the pool's spec, add disks, or delete data; see the usage",
+  "raise `quotas` in the pool's spec, add disks, or delete data (docs/get-space-back.md); see the usage",
   command`ceph df detail`,
 );
 

@@ -160,7 +160,7 @@ export const clusterReasons = {
   },
   RemovingOSDs: {
     meaning:
-      "the operator replaces, removes or migrates an OSD on request; the message says how much data is left to move",
+      "the operator replaces, removes or migrates an OSD on request; the message says how many PGs are left to move",
     helps: "wait; to cancel, remove the annotation or the confirmation before the OSD is destroyed",
   },
   StartingOSDs: {

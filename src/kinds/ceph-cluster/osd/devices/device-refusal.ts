@@ -323,7 +323,7 @@ function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
     case "retired":
       return say(
         `is the wiped disk of OSD ${refusal.id}`,
-        "swap it, or erase its first 4 KiB (dd) to use it again",
+        "swap it, or erase its first 4 KiB (dd, or talosctl wipe disk) to use it again",
       );
     case "retiredVolume":
       return say(

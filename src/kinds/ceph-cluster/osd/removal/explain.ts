@@ -71,8 +71,7 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
     case "cancelling":
       return "cancelled, marking it in again";
     case "draining":
-      if (stage.left !== undefined)
-        return `${stage.left.pgs} PGs with ${(stage.left.kib / 2 ** 20).toFixed(1)} GiB are left to move`;
+      if (stage.pgsLeft !== undefined) return `${stage.pgsLeft} PGs are left to move`;
       return stage.isUp
         ? "waiting for a mgr"
         : "it is down, and Ceph has not restored all copies of its data yet";

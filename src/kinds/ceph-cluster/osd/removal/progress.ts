@@ -6,11 +6,14 @@ import type { LossRisk, RemovalGoal } from "./decide.ts";
 /** How far the removal of one OSD is. */
 export type RemovalStage =
   | { readonly type: "beginning" | "cancelling" | "deletingClaims" | "ending" }
-  /** `left`: undefined while the OSD is down, or without a mgr. */
+  /**
+   * `pgsLeft`: undefined while the OSD is down, or without a mgr. Ceph reports no bytes for an OSD
+   * that is out.
+   */
   | {
       readonly type: "draining";
       readonly isUp: boolean;
-      readonly left: { readonly pgs: number; readonly kib: number } | undefined;
+      readonly pgsLeft: number | undefined;
       readonly risk: LossRisk | undefined;
     }
   | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }

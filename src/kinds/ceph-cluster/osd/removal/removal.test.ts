@@ -131,12 +131,12 @@ describe("the replacement of an OSD", () => {
 
     expect(inCeph(world, 1)).toMatchObject({ up: true, in: false });
     expect(await readiness(world)).toMatch(
-      /^RemovingOSDs: Replacing osd.1: 1 PGs with 0.0 GiB are left to move; no data is moving now.*add a disk.*ceph osd destroy 1 --force/,
+      /^RemovingOSDs: Replacing osd.1: 1 PGs are left to move; no data is moving now.*add a disk.*ceph osd destroy 1 --force/,
     );
   });
 
   test.each([
-    [0.3, false],
+    [0.2, false],
     [0.6, true],
   ])("with disks that are %d full, warns of the room: %s, and goes on", async (used, warns) => {
     const world = await osdWorld(["sdb#a sdc#b", "sdb#c sdc#d", "sdb#e sdc#f"], all);

@@ -1,5 +1,5 @@
 import { sayOsd } from "../../../../capacity/explain.ts";
-import { layOut } from "../../../../capacity/layout.ts";
+import { layOutForLosses } from "../../../../capacity/layout.ts";
 import { lossModel } from "../../../../capacity/loss.ts";
 import { isWorthEstimating, observeSpace } from "../../../../capacity/observe.ts";
 import type { OsdMap } from "../../../../ceph/commands/osd.ts";
@@ -25,9 +25,9 @@ export async function warnOfRoom(
   if (ids.length === 0 || !isWorthEstimating(world.ceph?.status)) return [];
   const space = await orUndefined(observeSpace(ceph, { osdMap }));
   if (space === undefined) return [];
-  const layouts = layOut(space);
+  const layouts = layOutForLosses(space);
   const leaving = layouts.disks.filter(({ id }) => ids.includes(id));
-  const { outcome, fullest } = lossModel(space, layouts).without(leaving);
+  const { outcome, fullest } = lossModel(space, layouts).afterRemovalOf(leaving);
   if (outcome !== "outOfRoom" || fullest === undefined) return [];
   const osds = sayObjects(ids.map((id) => `osd.${id}`));
   return [

@@ -234,7 +234,7 @@ async function draining(
     poolSizes: dump.pools.map(({ size }) => size),
     isUp,
   });
-  return { type: "draining", isUp, left: use && { pgs: use.pgs, kib: use.kb_used_data }, risk };
+  return { type: "draining", isUp, pgsLeft: use?.pgs, risk };
 }
 
 /** Why a Pod of an OSD does not terminate; undefined while it has time left. */

@@ -43,13 +43,18 @@ test("the probe has no finding, and leaves nothing", async () => {
 }, 300_000);
 
 test("the capacity has usable space", async () => {
+  await applyObjects({
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephBlockPool",
+    metadata: { name: "images", namespace },
+    spec: { replicated: { size: 3 } },
+  });
   const hasRoom = async () => {
     const { groups } = JSON.parse(await jackdaw("capacity", "-o", "json")) as {
       groups: { pools: { roomBytes: number }[] }[];
     };
     expect(groups[0]?.pools[0]?.roomBytes).toBeGreaterThan(2 ** 30);
   };
-  // the mgr creates the first pool once there are three OSDs
   await eventually("a pool has room", hasRoom, { seconds: 90, everyMs: 5000 });
 
   const text = await jackdaw("capacity");

@@ -9,6 +9,7 @@ import {
   SettingsError,
   UnknownArgumentError,
 } from "./cli/read-flags.ts";
+import { abortOnSignals } from "./cli/signals.ts";
 import { ConfigurationError, isKubeError } from "./kube/index.ts";
 
 const startedAs = basename(process.argv[1] ?? "");
@@ -151,11 +152,10 @@ function unlessReaderLeft({ code }: NodeJS.ErrnoException): void {
   process.exit(1);
 }
 
-function untilStopped(also?: "unread"): AbortSignal {
+function untilStopped(also?: "unread", repeatMs?: number): AbortSignal {
   const stop = new AbortController();
   if (also === "unread") watchedOutput().once("error", (error) => stop.abort(error));
-  for (const signal of ["SIGTERM", "SIGINT"] as const)
-    process.once(signal, () => stop.abort(new Error(`got ${signal}`)));
+  abortOnSignals(process, stop, repeatMs);
   return stop.signal;
 }
 

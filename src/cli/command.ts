@@ -11,9 +11,10 @@ export interface Io extends Pick<NodeJS.Process, "env" | "stdin" | "stdout" | "s
   readonly print: (text: string) => number;
   /**
    * Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the
-   * process. With `unread`, it also aborts once standard output has lost its reader.
+   * process. With `unread`, it also aborts once standard output has lost its reader. A second
+   * signal ends the process, unless it comes within `repeatMs`.
    */
-  readonly untilStopped: (also?: "unread") => AbortSignal;
+  readonly untilStopped: (also?: "unread", repeatMs?: number) => AbortSignal;
 }
 
 /** The headings of the help, in its order. */

@@ -70,9 +70,14 @@ def open_port(host: str, port: int) -> Optional[socket.socket]:
 
 
 def listen(request: dict[str, Any]) -> dict[str, Any]:
-    """Listens on all free ports of `ports`, and on the first free one of `choices`, in a process that ends after `seconds`."""
+    """Listens on `ports` if all are free, and on the first free one of `choices`, in a process that ends after `seconds`."""
     host = request.get("host", "")
-    listeners = [listener for port in request["ports"] if (listener := open_port(host, port))]
+    opened = {port: open_port(host, port) for port in request["ports"]}
+    taken = [port for port, listener in opened.items() if listener is None]
+    listeners = [listener for listener in opened.values() if listener]
+    # another Ceph may run on this node, and need the other ports at any time
+    while taken and listeners:
+        listeners.pop().close()
     chosen = next((listener for port in request["choices"] if (listener := open_port(host, port))), None)
     listeners += [chosen] if chosen else []
     if listeners and os.fork() == 0:
@@ -85,7 +90,7 @@ def listen(request: dict[str, Any]) -> dict[str, Any]:
             serve(listeners, request["token"].encode(), request["seconds"])
         finally:
             os._exit(0)
-    return {"ports": [listener.getsockname()[1] for listener in listeners]}
+    return {"ports": [listener.getsockname()[1] for listener in listeners], "taken": taken}
 
 
 def greeted_by(target: dict[str, Any], seconds: float) -> socket.socket:

@@ -183,6 +183,7 @@ function answerOf(around: Surroundings, node: string, action: string, request: n
       addresses: [],
       loaded: modules,
       ports: listening,
+      taken: [],
       ...around.describe(node),
     };
   }
@@ -289,6 +290,7 @@ export async function probeScene() {
   return {
     ...scene,
     kube,
+    clock,
     around,
     seen,
     stop,

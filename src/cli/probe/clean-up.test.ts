@@ -12,6 +12,7 @@ import { claimOf } from "../../../test/support/status-scene.ts";
 import {
   asStored,
   type Kind,
+  KubeError,
   type KubeObject,
   keyOf,
   Lease,
@@ -25,7 +26,7 @@ import { createFakeKube, createVirtualClock } from "../../simkube/index.ts";
 import { VolumeSnapshot } from "../status/applications/snapshots.ts";
 import { cleanUp, findRuns } from "./clean-up.ts";
 import { holdLease } from "./lease.ts";
-import { labelsOfRun, metadataIn, VolumeSnapshotContent } from "./ownership.ts";
+import { labelsOfRun, metadataIn, nameOfRun, runOf, VolumeSnapshotContent } from "./ownership.ts";
 import { removeDeadRuns } from "./probe.ts";
 
 const namespace = "storage";
@@ -199,7 +200,7 @@ describe("the clean-up", () => {
     const claim = await addClaim();
     await bind(kube, claim);
     const key = { name: `pvc-${claim.metadata.uid}` };
-    const claimRef = referenceTo(await addClaim({ namespace, name: "data" }));
+    const claimRef = referenceTo(await addClaim({ namespace, name: `${nameOfRun(run.id)}-data` }));
     const giveAway = () => kube.mergePatch(PersistentVolume, key, { spec: { claimRef } });
 
     await clean(undefined, overtaken(kube, "mergePatch", PersistentVolume, giveAway));
@@ -217,9 +218,10 @@ describe("the clean-up", () => {
     ],
   ])("leaves a content that %s", async (_which, contentOf) => {
     const { kube, addSnapshot, clean, all } = await scene();
-    const { name, uid } = contentOf((await addSnapshot()).metadata.uid);
+    const snapshot = await addSnapshot();
+    const { name, uid } = contentOf(snapshot.metadata.uid);
     const { apiVersion, kind } = VolumeSnapshotContent;
-    const spec = { deletionPolicy: "Retain", volumeSnapshotRef: { uid } };
+    const spec = { deletionPolicy: "Retain", volumeSnapshotRef: { ...referenceTo(snapshot), uid } };
     const wanted = { apiVersion, kind, metadata: { name }, spec };
     const content = await kube.create(VolumeSnapshotContent, wanted);
 
@@ -258,12 +260,100 @@ describe("the clean-up", () => {
   });
 });
 
+describe("the clean-up, in doubt,", () => {
+  test.each([
+    ["another name", { namespace, name: "db" }],
+    ["another namespace", { namespace: "shop", name: `${nameOfRun(run.id)}-c1` }],
+  ])(
+    "leaves the volume and content of an owner with %s whose UID a Lease records",
+    async (_with, owner) => {
+      const { kube, clean, all } = await scene();
+      const reference = { ...owner, uid: "1234" };
+      await kube.create(PersistentVolume, volumeOf("pvc-1234", "block", { claimRef: reference }));
+      const { apiVersion, kind } = VolumeSnapshotContent;
+      const spec = { deletionPolicy: "Retain", volumeSnapshotRef: reference };
+      const content = { apiVersion, kind, metadata: { name: "snapcontent-1234" }, spec };
+      await kube.create(VolumeSnapshotContent, content);
+      const before = await all();
+      const annotations = { "jackdaw-probe/uid-1234": "" };
+      const metadata = {
+        namespace,
+        name: nameOfRun(run.id),
+        labels: labelsOfRun(run.id),
+        annotations,
+      };
+      await kube.create(Lease, { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata });
+
+      await clean();
+
+      expect(before).toHaveLength(2);
+      expect(await all()).toEqual(before);
+    },
+  );
+
+  test("takes no object without the label app for a run's", async () => {
+    const { addClaim } = await scene();
+    const labels = { ...labelsOfRun(run.id), app: "shop" };
+
+    expect(runOf(await addClaim({ ...metadataIn(run, "c1"), labels }))).toBeUndefined();
+  });
+
+  test("records the UID of a claim, so that a later clean-up removes its late volume", async () => {
+    const { kube, clock, addClaim, clean, all } = await scene();
+    const claimRef = referenceTo(await addClaim());
+    const fail = () => Promise.reject(new Error("killed"));
+    await expect(cleanUp({ kube, clock: { ...clock, sleep: fail } }, run, 1000)).rejects.toThrow();
+    await reclaim(kube);
+    await kube.create(PersistentVolume, volumeOf(`pvc-${claimRef.uid}`, "block", { claimRef }));
+
+    await clean();
+
+    expect(await all()).toEqual([]);
+  });
+
+  test("keeps only the claim whose volume it may not patch", async () => {
+    const { kube, addClaim, clean } = await scene();
+    await bind(kube, await addClaim());
+    const second = await addClaim(metadataIn(run, "c2"));
+    await bind(kube, second);
+    const spec = { persistentVolumeReclaimPolicy: "Delete" };
+    await kube.mergePatch(PersistentVolume, { name: `pvc-${second.metadata.uid}` }, { spec });
+    const mergePatch: StoredKube["mergePatch"] = (kind, ...rest) =>
+      kind.kind === PersistentVolume.kind
+        ? Promise.reject(new KubeError("forbidden", "no patch"))
+        : kube.mergePatch(kind, ...rest);
+
+    const { stuck, refusal } = await clean(undefined, { ...kube, mergePatch });
+
+    expect(stuck).toMatchObject([
+      { metadata: { name: "jackdaw-probe-0000aaaa-c1" } },
+      { kind: "PersistentVolume" },
+    ]);
+    expect(refusal).toContain("no patch");
+  });
+
+  test.each([
+    ["keeps a claim that begins to bind during its round", "mergePatch", Lease, 1],
+    ["reports a volume that its claim binds as it goes", "delete", PersistentVolumeClaim, 0],
+  ] as const)("%s", async (_what, verb, kind, claims) => {
+    const { kube, clock, addClaim, clean } = await scene();
+    await (await holdLease({ ...run, kube, clock })).release();
+    const claimRef = referenceTo(await addClaim());
+    const binding = () => kube.create(PersistentVolume, volumeOf("photos", "block", { claimRef }));
+
+    const { kept } = await clean(undefined, overtaken(kube, verb, kind, binding));
+
+    expect(kept).toMatchObject([{ volume: "photos" }]);
+    expect(await kube.list(PersistentVolumeClaim)).toHaveLength(claims);
+  });
+});
+
 describe("another run", () => {
   async function removeOthers({ tools, clock, kube }: Awaited<ReturnType<typeof scene>>) {
     const removing = findRuns(tools, [namespace]).then((runs) =>
       removeDeadRuns(tools, runs, 30_000),
     );
-    await drive(clock, removing, () => reclaim(kube));
+    return drive(clock, removing, () => reclaim(kube));
   }
 
   test("keeps its objects while it renews its Lease, even with a clock that is a day behind", async () => {
@@ -276,10 +366,45 @@ describe("another run", () => {
     });
     await bind(kube, await addClaim(metadataIn(other, "c1")));
 
-    await removeOthers(here);
+    expect(await removeOthers(here)).toEqual({ marks: [], resumed: [] });
 
     expect(await kube.list(PersistentVolume)).toHaveLength(1);
     expect(lease.lost.aborted).toBe(false);
+  });
+
+  async function foundDead() {
+    const here = await scene();
+    const sleeping = createVirtualClock();
+    const lease = await holdLease({ ...other, kube: here.kube, clock: sleeping });
+    await bind(here.kube, await here.addClaim(metadataIn(other, "c1")));
+    const runs = await drive(here.clock, findRuns(here.tools, [namespace]), async () => {});
+    return { ...here, sleeping, lease, runs };
+  }
+
+  test.each(["while the user is asked", "just before its Lease is taken"])(
+    "keeps its objects if it wakes up %s",
+    async (when) => {
+      const { kube, clock, tools, sleeping, runs } = await foundDead();
+      const wake = () => sleeping.advance(5000);
+      if (when.startsWith("while")) await wake();
+      const late = when.startsWith("while") ? kube : overtaken(kube, "mergePatch", Lease, wake);
+
+      const removing = removeDeadRuns({ ...tools, kube: late }, runs, 30_000);
+      const { resumed } = await drive(clock, removing, () => reclaim(kube));
+
+      expect(runs).toMatchObject([{ isAlive: false, volumes: [expect.stringContaining("pvc-")] }]);
+      expect(resumed).toEqual([other.id]);
+      expect(await kube.list(PersistentVolume)).toHaveLength(1);
+    },
+  );
+
+  test("stops if it wakes up during its removal", async () => {
+    const { clock, tools, sleeping, lease, runs } = await foundDead();
+    await drive(clock, removeDeadRuns(tools, runs, 1000), async () => {});
+
+    await sleeping.advance(5000);
+
+    expect(lease.lost.aborted).toBe(true);
   });
 
   test("loses its objects once it is silent, and notices that if it wakes up", async () => {

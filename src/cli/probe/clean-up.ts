@@ -3,7 +3,8 @@
 // 1. Only an object with the run's labels and name is deleted, and only the very one that was read.
 // 2. A claim that has bound a volume of somebody else stays: its deletion could destroy the volume.
 // 3. A volume or a snapshot's content gets the run's labels and the policy Delete only if it was
-//    created for a claim or snapshot of the run. The driver then deletes it, also in Ceph.
+//    created for a claim or snapshot of the run. The driver then deletes it, also in Ceph. If the
+//    user may not set that policy, the claim or snapshot stays.
 // 4. The Lease records the UIDs of these before they go, and goes last. So a later clean-up knows a
 //    volume whose claim is gone.
 // 5. The objects of another run stay while that run renews its Lease.
@@ -38,6 +39,8 @@ import {
   labelsOfRun,
   nameOfRun,
   ofAllRuns,
+  type Reference,
+  refersToRun,
   runOf,
   VolumeSnapshotContent,
 } from "./ownership.ts";
@@ -52,8 +55,17 @@ export interface RunKey {
 export interface Remains {
   /** The objects that have not gone in time. */
   readonly stuck: readonly Stored<KubeObject>[];
-  /** The claims that stay on purpose, each with the volume that it has bound. */
-  readonly kept: readonly { readonly claim: string; readonly volume: string }[];
+  /** The existing volumes that claims of the run have bound. Such a claim stays on purpose. */
+  readonly kept: readonly Binding[];
+  /** The words with which Kubernetes has refused to set the policy Delete. */
+  readonly refusal?: string | undefined;
+}
+
+interface Binding {
+  readonly claim: string;
+  readonly volume: string;
+  /** The binding began just before the claim was deleted. */
+  readonly isClaimGone?: boolean;
 }
 
 type Cleaner = Pick<Tools, "kube" | "clock">;
@@ -83,8 +95,8 @@ async function listOwn(kube: StoredReader, namespace: string, id?: string) {
 }
 
 /** The objects of a run, and what was created for them outside its namespace. */
-async function observeRun(kube: StoredReader, { id, namespace }: RunKey, known: Set<string>) {
-  const own = await listOwn(kube, namespace, id);
+async function observeRun(kube: StoredReader, run: RunKey, known: Set<string>) {
+  const own = await listOwn(kube, run.namespace, run.id);
   const [lease] = own.leases;
   for (const key of Object.keys(lease?.metadata.annotations ?? {}))
     if (key.startsWith(uidPrefix)) known.add(key.slice(uidPrefix.length));
@@ -105,6 +117,14 @@ async function observeRun(kube: StoredReader, { id, namespace }: RunKey, known: 
     claim,
     foreign: foreignVolumeOf(claim, allVolumes),
   }));
+  const bound = allVolumes.filter(({ spec }) => refersToRun(run, spec?.claimRef));
+  const volumes = bound.filter((volume) => uids.some((uid) => isProvisionedFor(uid, volume)));
+  const released = bound.flatMap((volume): Binding[] => {
+    const { name: claim = "", uid = "" } = volume.spec?.claimRef ?? {};
+    const hasClaim = own.claims.some(({ metadata }) => metadata.uid === uid);
+    if (hasClaim || !known.has(uid) || volumes.includes(volume)) return [];
+    return [{ claim, volume: volume.metadata.name, isClaimGone: true }];
+  });
   return {
     ...own,
     lease,
@@ -113,9 +133,12 @@ async function observeRun(kube: StoredReader, { id, namespace }: RunKey, known: 
     kept: bindings.flatMap(({ claim, foreign }) =>
       foreign === undefined ? [] : [{ claim: claim.metadata.name, volume: foreign }],
     ),
-    volumes: allVolumes.filter((volume) => uids.some((uid) => isProvisionedFor(uid, volume))),
-    contents: allContents.filter((content) => uids.some((uid) => isTakenFor(uid, content))),
-    records: allRecords.filter(({ spec }) => known.has(spec.claimRef?.["uid"] ?? "")),
+    released,
+    volumes,
+    contents: allContents
+      .filter(({ spec }) => refersToRun(run, spec.volumeSnapshotRef))
+      .filter((content) => uids.some((uid) => isTakenFor(uid, content))),
+    records: allRecords.filter(({ spec }) => known.has(spec.claimRef?.["uid"] ?? "") && refersToRun(run, spec.claimRef ?? {})),
   };
 }
 
@@ -131,23 +154,52 @@ const objectsIn = (seen: Seen): Stored<KubeObject>[] => [
   ...seen.records,
 ];
 
+/** A volume or a content that keeps the policy Retain. */
+interface Refused {
+  /** Its own UID, and that of its claim or snapshot. */
+  readonly uids: readonly (string | undefined)[];
+  readonly words: string;
+}
+
+/** Gives the policy Delete to the run's volumes and contents that lack it. */
+async function handOver({ kube }: Cleaner, { id }: RunKey, seen: Seen): Promise<Refused[]> {
+  const labels = labelsOfRun(id);
+  const refused: Refused[] = [];
+  const patch = async (kind: Kind, object: Stored<KubeObject>, spec: object, owner?: Reference) => {
+    const metadata = { resourceVersion: object.metadata.resourceVersion, labels };
+    try {
+      await kube.mergePatch(kind, keyOf(object), { metadata, spec });
+    } catch (error) {
+      if (!isKubeError(error, "forbidden")) throw error;
+      refused.push({ uids: [object.metadata.uid, owner?.uid], words: error.message });
+    }
+  };
+  for (const volume of seen.volumes) {
+    const { persistentVolumeReclaimPolicy: policy, claimRef } = volume.spec ?? {};
+    if (policy !== "Delete")
+      await patch(PersistentVolume, volume, { persistentVolumeReclaimPolicy: "Delete" }, claimRef);
+  }
+  for (const content of seen.contents) {
+    const { deletionPolicy, volumeSnapshotRef } = content.spec;
+    if (deletionPolicy !== "Delete")
+      await patch(VolumeSnapshotContent, content, { deletionPolicy: "Delete" }, volumeSnapshotRef);
+  }
+  return refused;
+}
+
+const mustStay = (refused: readonly Refused[], { metadata }: Stored<KubeObject>) =>
+  refused.some(({ uids }) => uids.includes(metadata.uid));
+
 /** One round of changes. A conflict ends it, and the next round looks again. */
-async function remove({ kube }: Cleaner, { id, namespace }: RunKey, seen: Seen): Promise<void> {
+async function remove(tools: Cleaner, run: RunKey, seen: Seen): Promise<Refused[]> {
+  const { kube } = tools;
+  const { id, namespace } = run;
   const deleteAll = async (kind: Kind, objects: readonly Stored<KubeObject>[]) => {
     for (const object of objects.filter(({ metadata }) => !metadata.deletionTimestamp)) {
       // a claim may have bound a volume since it was read
       const { resourceVersion } = object.metadata;
       const unchanged = kind === PersistentVolumeClaim ? { resourceVersion } : {};
       await deleteStored(kube, kind, object, unchanged);
-    }
-  };
-  const handOver = async (kind: Kind, objects: readonly Stored<KubeObject>[], spec: object) => {
-    const labels = labelsOfRun(id);
-    const isLabelled = ({ metadata }: KubeObject) =>
-      Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value);
-    for (const object of objects.filter((each) => !isLabelled(each))) {
-      const metadata = { resourceVersion: object.metadata.resourceVersion, labels };
-      await kube.mergePatch(kind, keyOf(object), { metadata, spec });
     }
   };
   await deleteAll(Pod, seen.pods);
@@ -159,14 +211,20 @@ async function remove({ kube }: Cleaner, { id, namespace }: RunKey, seen: Seen):
       ? kube.create(Lease, { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata })
       : kube.mergePatch(Lease, keyOf(seen.lease), { metadata: { annotations } }));
   }
-  await handOver(PersistentVolume, seen.volumes, { persistentVolumeReclaimPolicy: "Delete" });
-  await handOver(VolumeSnapshotContent, seen.contents, { deletionPolicy: "Delete" });
+  const refused = await handOver(tools, run, seen);
+  const mayGo = (object: Stored<KubeObject>) => !mustStay(refused, object);
   await deleteAll(ObjectBucketClaim, seen.buckets);
-  await deleteAll(VolumeSnapshot, seen.snapshots);
+  await deleteAll(VolumeSnapshot, seen.snapshots.filter(mayGo));
   // a snapshot waits for the claim that restores it, and a volume for its snapshots
   const hasSnapshots = seen.snapshots.length + seen.contents.length > 0;
   const due = seen.claims.filter(({ spec }) => !hasSnapshots || spec?.dataSource !== undefined);
-  await deleteAll(PersistentVolumeClaim, due);
+  for (const claim of due.filter(mayGo)) {
+    // the first half of a binding changes only the volume, so the claim's version cannot show it
+    const volumes = claim.spec?.volumeName ? [] : await kube.list(PersistentVolume);
+    const isBinding = volumes.length > 0 && foreignVolumeOf(claim, volumes) !== undefined;
+    if (!isBinding) await deleteAll(PersistentVolumeClaim, [claim]);
+  }
+  return refused;
 }
 
 /**
@@ -178,12 +236,21 @@ export async function cleanUp(tools: Cleaner, run: RunKey, timeoutMs: number): P
   const { kube, clock } = tools;
   const known = new Set<string>();
   let quietAt = 0;
-  const round = async () => {
+  let refused: Refused[] = [];
+  // a volume with the policy Delete may be gone by the last look
+  const released = new Map<string, Binding>();
+  const look = async () => {
     const seen = await observeRun(kube, run, known);
+    for (const binding of seen.released) released.set(binding.volume, binding);
+    return seen;
+  };
+  const round = async () => {
+    const seen = await look();
     if (seen.claims.some(({ spec }) => !spec?.volumeName))
       quietAt = monotonicMs(clock) + lateVolumeMs;
-    await remove(tools, run, seen);
-    return objectsIn(seen).length === 0 && monotonicMs(clock) >= quietAt;
+    refused = await remove(tools, run, seen);
+    const isDone = objectsIn(seen).every((object) => mustStay(refused, object));
+    return isDone && monotonicMs(clock) >= quietAt;
   };
   await poll(clock, {
     look: () => round().catch(unlessPassing),
@@ -191,10 +258,10 @@ export async function cleanUp(tools: Cleaner, run: RunKey, timeoutMs: number): P
     pauseMs: (lookMs) => Math.max(pauseMs, lookMs),
     timeoutMs,
   });
-  const last = await observeRun(kube, run, known);
+  const last = await look();
   const stuck = objectsIn(last);
   if (stuck.length === 0 && last.lease !== undefined) await deleteStored(kube, Lease, last.lease);
-  return { stuck, kept: last.kept };
+  return { stuck, kept: [...last.kept, ...released.values()], refusal: refused[0]?.words };
 }
 
 function unlessPassing(error: unknown): false {
@@ -208,6 +275,10 @@ export interface OtherRun extends RunKey {
   readonly isAlive: boolean;
   /** Each as `Kind name`. */
   readonly objects: readonly string[];
+  /** The same for its volumes and the contents of its snapshots. */
+  readonly volumes: readonly string[];
+  /** As it was before the look for a renewal. */
+  readonly lease: Stored<Lease> | undefined;
 }
 
 /**
@@ -226,7 +297,11 @@ export async function findRuns(
     const runs = [...byRun].map(async ([id, objects]) => {
       const lease = own.leases.find(({ metadata }) => metadata.name === nameOfRun(id));
       if (lease?.spec?.holderIdentity) tools.say(`Looking whether run ${id} is still alive`);
+      const looking = observeRun(tools.kube, { id, namespace }, new Set());
+      const { volumes = [], contents = [] } = (await unlessKubeError(looking, "forbidden")) ?? {};
       return {
+        lease,
+        volumes: [...volumes, ...contents].map(({ kind, metadata }) => `${kind} ${metadata.name}`),
         id,
         namespace,
         isAlive: lease !== undefined && (await isAlive(tools, lease)),

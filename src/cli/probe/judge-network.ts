@@ -1,12 +1,15 @@
 // What the calls between the nodes show: lost packets, blocked ports, and clocks that differ.
 
-import { isIPv6 } from "node:net";
+import { hostPort } from "../../ceph/mon-host.ts";
 import { type Advice, advise, command } from "../../daemons/diagnosis/advice.ts";
 import { plural, sayObjects } from "../../text.ts";
+import { harmfulSkewSeconds } from "../status/problems/network.ts";
+import { policiesFor } from "./judge-gaps.ts";
 import { failed, type Mark, passed, sayMs, unchecked } from "./marks.ts";
+import { ofAllRuns } from "./ownership.ts";
 import type { Plan } from "./plan.ts";
 import type { Address } from "./program.ts";
-import { cephPorts, ownPorts, usesMultus } from "./routes.ts";
+import { ownPorts, usesMultus } from "./routes.ts";
 import type { Called, NodeFacts } from "./try-nodes.ts";
 
 type PeerCall = Called["peers"][number] & { readonly caller: Called };
@@ -14,10 +17,9 @@ type PortCall = Called["ports"][number] & { readonly caller: Called };
 
 /** Ceph's `mon_clock_drift_allowed`. */
 const allowedSkewMs = 50;
-/** From here on, elections and logins fail. */
-const harmfulSkewMs = 2000;
+const harmfulSkewMs = harmfulSkewSeconds * 1000;
 
-const sayAddress = ({ host, port }: Address) => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+const sayAddress = ({ host, port }: Address) => hostPort(host, port);
 const distinct = (all: readonly string[]) => [...new Set(all)].sort();
 const nodeOf = ({ caller }: { readonly caller: Called }) => caller.from.node;
 
@@ -42,9 +44,17 @@ function isFirewalled({ caller, node, small, port }: PeerCall): boolean {
 
 const isLost = (call: PeerCall) => call.failure !== undefined && !isFirewalled(call);
 
+/** Before an installation, a firewall between the hosts harms only who chooses the host network. */
+function weightOf({ spec, ports }: Plan, calls: readonly { readonly caller: Called }[]) {
+  const isOnHost = calls.every(({ caller }) => caller.from.network === "host");
+  if (spec !== undefined || ports.length > 0 || !isOnHost) return { severity: "fault" } as const;
+  const detail = "This matters only if Ceph will use the host network.";
+  return { severity: "warning", detail } as const;
+}
+
 function helpWithPolicies({ policies }: Plan): Advice[] {
   if (policies.length === 0) return [];
-  const words = `NetworkPolicy ${sayObjects(policies)} may stop only the probe, whose Pods have the label app=jackdaw-probe`;
+  const words = `NetworkPolicy ${sayObjects(policies.map(({ metadata }) => metadata.name))} may stop only the probe, whose Pods have the label app=jackdaw-probe`;
   return [advise(words, command`kubectl describe networkpolicies`)];
 }
 
@@ -83,6 +93,7 @@ function packetMarks(plan: Plan, facts: NodeFacts): Mark[] {
         "check the routes and firewalls between these nodes; the Pod network also needs the CNI plugin's own ports, such as UDP 8472 or 4789 for VXLAN";
       return failed("network", nodes, {
         ...common,
+        ...weightOf(plan, calls),
         code: "NodesCutOff",
         summary: `No connection is possible ${where}`,
         help: [...helpWithPolicies(plan), advise(words)],
@@ -153,7 +164,7 @@ function portMarks(plan: Plan, facts: NodeFacts): Mark[] {
     const from = isClosedToAll ? "any node that has tried" : sayObjects(callers);
     const blamed = [isClosedToAll ? [] : calls.map(nodeOf), node ?? []].flat();
     return failed("ports", blamed, {
-      severity: "fault",
+      ...weightOf(plan, calls),
       code: "PortBlocked",
       summary: `${what}${node ? ` on ${node}` : ""} cannot be reached from ${from}`,
       evidence,
@@ -161,10 +172,14 @@ function portMarks(plan: Plan, facts: NodeFacts): Mark[] {
     });
   });
   // the fault of the network explains these
-  const cutOff = distinct(blocked.filter(isCutOff).map(nodeOf));
+  const cutOff = blocked.filter(isCutOff);
   return [
     ...faults,
-    { check: "ports", verdict: "fault", nodes: cutOff },
+    {
+      check: "ports",
+      verdict: weightOf(plan, cutOff).severity,
+      nodes: distinct(cutOff.map(nodeOf)),
+    },
     ...distinct(all.map(nodeOf)).map((node) => passed("ports", node)),
   ];
 }
@@ -173,8 +188,10 @@ function portMarks(plan: Plan, facts: NodeFacts): Mark[] {
 function takenPortMarks(plan: Plan, { stations }: NodeFacts): Mark[] {
   if (!plan.listensAsCeph) return [];
   return stations.flatMap(({ node, network, facts }) => {
-    const taken = cephPorts.filter((port) => port < 6800 && !facts.ports.includes(port));
-    if (network !== "host" || facts.ports.length === 0 || taken.length === 0) return [];
+    if (network !== "host" || facts.taken.length === 0) return [];
+    const taken = facts.taken.filter((port) => port < 6800);
+    const why = "another program has one of Ceph's ports, so the probe has listened on none";
+    if (taken.length === 0) return unchecked("ports", node, why);
     return failed("ports", [node], {
       severity: "warning",
       code: "PortTaken",
@@ -184,7 +201,10 @@ function takenPortMarks(plan: Plan, { stations }: NodeFacts): Mark[] {
   });
 }
 
-/** A node's clock is wrong if it differs from most of those with which it was compared. */
+/**
+ * A node's clock is wrong if it differs from most of those with which it was compared. A mon's node
+ * is compared with those of the other mons.
+ */
 function clockMarks(plan: Plan, facts: NodeFacts): Mark[] {
   const differences = peerCalls(facts).flatMap((call) => {
     if (call.small === undefined) return [];
@@ -196,7 +216,15 @@ function clockMarks(plan: Plan, facts: NodeFacts): Mark[] {
       { node: call.node, other: nodeOf(call), ms: -certainMs },
     ];
   });
-  return [...Map.groupBy(differences, ({ node }) => node)].map(([node, own]) => {
+  const mons = new Set(plan.nodes.flatMap(({ name, hasMon }) => (hasMon ? name : [])));
+  const byNode = Map.groupBy(differences, ({ node }) => node);
+  const unmeasured = distinct(peerCalls(facts).flatMap((call) => [nodeOf(call), call.node]))
+    .filter((node) => !byNode.has(node))
+    .map((node) => unchecked("clock", node, "no connection to another Pod of the probe was made"));
+  const measured = [...byNode].map(([node, all]) => {
+    const amongMons = all.filter(({ other }) => mons.has(node) && mons.has(other));
+    const hasMon = amongMons.length > 0;
+    const own = hasMon ? amongMons : all;
     const byOther = new Map(own.map(({ other, ms }) => [other, ms]));
     const sorted = [0, ...byOther.values()].sort((a, b) => a - b);
     const [lower = 0, upper = lower] = sorted.slice(
@@ -205,7 +233,6 @@ function clockMarks(plan: Plan, facts: NodeFacts): Mark[] {
     );
     const aheadMs = Math.abs(lower) > Math.abs(upper) ? lower : upper;
     const size = Math.abs(aheadMs);
-    const hasMon = plan.nodes.some(({ name, hasMon }) => name === node && hasMon);
     if (size <= (hasMon ? allowedSkewMs : harmfulSkewMs)) return passed("clock", node, sayMs(size));
     const others = [...byOther].flatMap(([other, ms]) =>
       Math.abs(ms) > allowedSkewMs ? other : [],
@@ -218,6 +245,7 @@ function clockMarks(plan: Plan, facts: NodeFacts): Mark[] {
     });
     return { ...mark, figure: sayMs(size) };
   });
+  return [...measured, ...unmeasured];
 }
 
 /** A node has no partner if `--node` leaves out all nodes with daemons, or if their Pods fail. */
@@ -233,11 +261,33 @@ function lonelyMarks(plan: Plan, facts: NodeFacts): Mark[] {
     .map((node) => unchecked("network", node, why));
 }
 
+/** A call that a NetworkPolicy of the probe's Pods may have stopped says nothing about Ceph. */
+function withoutPolicies(plan: Plan, facts: NodeFacts): { rest: NodeFacts; marks: Mark[] } {
+  const policies = policiesFor(plan, ofAllRuns);
+  if (policies.length === 0) return { rest: facts, marks: [] };
+  const why = `NetworkPolicy ${sayObjects(policies)} applies to the probe's Pods, and may have stopped their calls`;
+  const marks: Mark[] = [];
+  const calls = facts.calls.map(({ from, peers, ports }) => {
+    const isFromPod = from.network !== "host";
+    const meetsPod = isFromPod || !plan.cephNetworks.includes("host");
+    const open = {
+      peers: peers.filter(({ small }) => !meetsPod || small !== undefined),
+      ports: ports.filter((port) => !isFromPod || !isBlocked(port)),
+    };
+    if (open.peers.length < peers.length) marks.push(unchecked("network", from.node, why));
+    if (open.ports.length < ports.length) marks.push(unchecked("ports", from.node, why));
+    return { from, ...open };
+  });
+  return { rest: { ...facts, calls }, marks };
+}
+
 export function judgeNetwork(plan: Plan, facts: NodeFacts): Mark[] {
+  const { rest, marks } = withoutPolicies(plan, facts);
   return [
-    ...packetMarks(plan, facts),
+    ...marks,
+    ...packetMarks(plan, rest),
     ...lonelyMarks(plan, facts),
-    ...portMarks(plan, facts),
+    ...portMarks(plan, rest),
     ...takenPortMarks(plan, facts),
     ...clockMarks(plan, facts),
   ];
@@ -248,13 +298,13 @@ export function judgeNetwork(plan: Plan, facts: NodeFacts): Mark[] {
  * reboot.
  *
  * 1. A node whose Pod should have tried the network, and has failed to.
- * 2. A node that has missed a daemon or another node.
+ * 2. A node that has missed a daemon, and both nodes of a pair between which packets are lost.
  * 3. All nodes, if several have missed the same one: each node calls only a few others.
  */
 export function nodesCutOff(plan: Plan, facts: NodeFacts): Set<string> {
-  const misses = [...peerCalls(facts).filter(isLost), ...portCalls(facts).filter(isBlocked)].filter(
-    ({ caller }) => caller.from.network !== "operator",
-  );
+  const isOfNode = ({ caller }: PeerCall | PortCall) => caller.from.network !== "operator";
+  const lost = peerCalls(facts).filter(isLost).filter(isOfNode);
+  const misses = [...lost, ...portCalls(facts).filter(isBlocked).filter(isOfNode)];
   const isMissedBySeveral = [...Map.groupBy(misses, ({ node }) => node).values()].some(
     (calls) => new Set(calls.map(nodeOf)).size > 1,
   );
@@ -262,7 +312,8 @@ export function nodesCutOff(plan: Plan, facts: NodeFacts): Set<string> {
     ({ state, network }) => state === "failed" && network !== "operator",
   );
   const all = plan.nodes.map(({ name }) => name);
-  const someAreUntried = plan.nodes.filter(({ hasOsd }) => hasOsd).length > plan.choices.peers;
+  const withOsds = new Set(plan.ports.flatMap(({ type, node }) => (type === "osd" ? [node] : [])));
+  const someAreUntried = withOsds.size > plan.choices.peers;
   if (isMissedBySeveral && someAreUntried) return new Set(all);
-  return new Set([...misses.map(nodeOf), ...silent.map(({ node }) => node)]);
+  return new Set([...misses.map(nodeOf), ...[...lost, ...silent].map(({ node }) => node)]);
 }

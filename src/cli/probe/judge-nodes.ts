@@ -9,7 +9,7 @@ import type { Pod, Stored } from "../../kube/index.ts";
 import { plural, sayObjects } from "../../text.ts";
 import type { Cause } from "../status/applications/cause.ts";
 import { oldKernelCause } from "../status/applications/kernel-causes.ts";
-import { nodeCause } from "../status/applications/node-causes.ts";
+import { nodeCause, notReadyCause } from "../status/applications/node-causes.ts";
 import type { Wait } from "../status/applications/waits.ts";
 import { saySize } from "../terminal.ts";
 import {
@@ -85,10 +85,11 @@ function kernelMarks(plan: Plan, facts: NodeFacts, node: PlannedNode): Mark[] {
     return [...ofVersion, passed("kernel", name, version && version + lack)];
   }
   const isUsed = node.classes.some(({ provisioner }) => hasRegistered(node.node, provisioner));
+  const stopsOsds = node.hasEncryptedOsd && needed.includes("dm_crypt");
   const words =
     "install the modules for the running kernel; some distributions have them in an extra package, such as linux-modules-extra. Or keep the Pods that need them off the node";
   const mark = failed("kernel", [name], {
-    severity: isUsed || node.servesCeph ? "fault" : severityOn(node),
+    severity: isUsed || stopsOsds ? "fault" : severityOn(node),
     code: "KernelModuleMissing",
     summary: `The kernel of node ${name} lacks the ${plural(needed.length, "module")} ${sayObjects(needed.sort())}`,
     evidence: needed.map((module) => `${node.modules.get(module)} needs ${module}`),
@@ -190,12 +191,7 @@ function silenceMarks({ silences }: NodeFacts, name: string): Mark[] {
 function skippedMark({ name, skipped }: PlannedNode): Mark {
   if (skipped === "cordoned")
     return unchecked("network", name, "it is cordoned; name it with --node to try it");
-  return failed("network", [name], {
-    severity: "fault",
-    code: "NodeNotReady",
-    summary: `Node ${name} is not ready`,
-    help: [advise("bring the node back up; for details", command`kubectl describe node ${name}`)],
-  });
+  return failed("network", [name], foundOf(notReadyCause(name), "fault"));
 }
 
 export function judgeNodes(plan: Plan, facts: NodeFacts): Mark[] {
@@ -216,9 +212,6 @@ export function judgeNodes(plan: Plan, facts: NodeFacts): Mark[] {
       marks.push(unchecked("store", name, `no Pod can open ${plan.dataDir}: ${store.why}`));
     else if (store !== undefined) marks.push(...storeMarks(plan, name, store));
     else if (node.hasMon) marks.push(unchecked("store", name, "the mons have volume claims"));
-    const lacksOsdPorts = node.hasOsd && plan.seen.ceph.type === "silent";
-    if (lacksOsdPorts)
-      marks.push(unchecked("ports", name, "Ceph does not answer, so the OSDs' ports are unknown"));
     return marks;
   });
 }

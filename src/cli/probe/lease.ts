@@ -1,7 +1,9 @@
 // A run renews a Lease while it lives. It creates the Lease before its other objects, and deletes
 // it after them.
 
+import { unlessKubeError } from "../../api/if-installed.ts";
 import { isKubeError, keyOf, Lease, type Stored } from "../../kube/index.ts";
+import { microTime } from "../../runtime/index.ts";
 import { poll } from "../poll.ts";
 import { labelsOfRun, nameOfRun } from "./ownership.ts";
 import type { Run, Tools } from "./tools.ts";
@@ -10,12 +12,9 @@ const renewalMs = 3000;
 /** A Lease that nobody renews for so long belongs to a run that has been killed. */
 const silenceMs = 20_000;
 
-/** A Lease has its times in microseconds. */
-const stampOf = (now: number) => new Date(now).toISOString().replace("Z", "000Z");
-
 /** A Lease that this process renews. */
 export interface Held {
-  /** Aborts if another command has taken the run for dead, and has removed it. */
+  /** Aborts if another command has taken the run for dead. */
   readonly lost: AbortSignal;
   /** Stops the renewals. If the Lease still exists, it then shows that the run has ended. */
   readonly release: () => Promise<void>;
@@ -33,17 +32,22 @@ export async function holdLease({
     apiVersion: Lease.apiVersion,
     kind: Lease.kind,
     metadata: { ...key, labels: labelsOfRun(id) },
-    spec: { holderIdentity: id, renewTime: stampOf(clock.now()) },
+    spec: { holderIdentity: id, renewTime: microTime(clock.now()) },
   });
   const lost = new AbortController();
   const released = new AbortController();
-  const write = (spec: object) =>
-    kube.mergePatch(Lease, key, { spec }).catch((error: unknown) => {
+  const lose = () => lost.abort(new Error("another command has taken this run for dead"));
+  const write = async (spec: object) => {
+    try {
+      const written = await kube.mergePatch(Lease, key, { spec });
+      if (written.spec?.holderIdentity !== id) lose();
+    } catch (error) {
       if (!isKubeError(error)) throw error;
-      if (error.code === "notFound") lost.abort(new Error("another command has removed this run"));
-    });
+      if (error.code === "notFound") lose();
+    }
+  };
   const renewing = poll(clock, {
-    look: () => write({ renewTime: stampOf(clock.now()) }),
+    look: () => write({ renewTime: microTime(clock.now()) }),
     isDone: () => lost.signal.aborted,
     pauseMs: renewalMs,
     signal: released.signal,
@@ -56,6 +60,21 @@ export async function holdLease({
       await write({ holderIdentity: null });
     },
   };
+}
+
+/**
+ * Takes a Lease from its silent holder, which stops if it ever wakes up. Resolves to false if the
+ * holder has renewed it since it was `seen`.
+ *
+ * @throws KubeError
+ */
+export async function takeOver(kube: Tools["kube"], seen: Stored<Lease>): Promise<boolean> {
+  const now = await kube.get(Lease, keyOf(seen));
+  if (!now?.spec?.holderIdentity) return true;
+  if (now.spec.renewTime !== seen.spec?.renewTime) return false;
+  const metadata = { resourceVersion: now.metadata.resourceVersion };
+  const taking = kube.mergePatch(Lease, keyOf(now), { metadata, spec: { holderIdentity: null } });
+  return (await unlessKubeError(taking, "conflict", "notFound")) !== undefined;
 }
 
 /**

@@ -1,15 +1,18 @@
 // What the command must know before it creates anything.
 
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { type AddressVector, monDump } from "../../ceph/commands/mon.ts";
 import { type OsdMapEntry, osdDump } from "../../ceph/commands/osd.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
-import { apps, names, serviceAccounts } from "../../daemons/names.ts";
+import { names, serviceAccounts } from "../../daemons/names.ts";
 import { hasEnded, runningSince } from "../../daemons/pod/pods.ts";
+import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
 import {
   ConfigMap,
   DaemonSet,
   defineKind,
+  isKubeError,
   type KubeObject,
   NetworkPolicy,
   PersistentVolume,
@@ -17,7 +20,9 @@ import {
   ServiceAccount,
   type Stored,
 } from "../../kube/index.ts";
+import { parseJson } from "../../text.ts";
 import { reachCeph } from "../connect.ts";
+import { read } from "../status/look.ts";
 import { type Observed, observe } from "../status/observe.ts";
 import type { Address } from "./program.ts";
 import type { Tools } from "./tools.ts";
@@ -58,24 +63,25 @@ export interface Site {
   /** All PersistentVolumes; undefined if the user may not list them. */
   readonly volumes: readonly Stored<PersistentVolume>[] | undefined;
   readonly snapshotClasses: readonly Stored<VolumeSnapshotClass>[];
-  /** The names of the NetworkPolicies in the cluster's namespace. */
-  readonly policies: readonly string[];
+  /** Those in the cluster's namespace. */
+  readonly policies: readonly Stored<NetworkPolicy>[];
+  /** Whether a list of all namespaces has shown that none has a CephCluster. */
+  readonly hasNoCeph: boolean;
   /** That of Ceph's daemons, which has the Secrets for their image; undefined if it is missing. */
   readonly serviceAccount: string | undefined;
 }
-
-export const osdApp = "rook-ceph-osd";
 
 /** Changes nothing. @throws KubeError */
 export async function observeSite(tools: Tools, namespace: string): Promise<Site> {
   const { kube } = tools;
   const seen = await observe({ ...tools, namespace });
-  const ofDaemons = { key: "app", operator: "In", values: [apps.mon, osdApp] } as const;
+  const look = { ...tools, namespace, gaps: [...seen.gaps] };
+  const ofDaemons = { key: "app", operator: "In", values: [apps.mon, apps.osd] } as const;
   const [pods, volumes, snapshotClasses = [], policies = [], account, daemonSets = []] =
     await Promise.all([
       kube.list(Pod, { namespace, expressions: [ofDaemons] }),
       unlessKubeError(kube.list(PersistentVolume), "forbidden"),
-      unlessKubeError(kube.list(VolumeSnapshotClass), "notFound", "forbidden"),
+      read(look, kube.list(VolumeSnapshotClass), "whether snapshots work"),
       unlessKubeError(kube.list(NetworkPolicy, { namespace })),
       unlessKubeError(kube.get(ServiceAccount, { namespace, name: serviceAccounts.default })),
       unlessKubeError(kube.list(DaemonSet, { namespace: seen.operatorNamespace })),
@@ -83,14 +89,31 @@ export async function observeSite(tools: Tools, namespace: string): Promise<Site
   const daemons = pods.filter((pod) => pod.spec?.nodeName !== undefined && !hasEnded(pod));
   return {
     // with these, the finders tell why a node has no driver
-    seen: { ...seen, applications: { ...seen.applications, daemonSets } },
+    seen: { ...seen, gaps: look.gaps, applications: { ...seen.applications, daemonSets } },
     daemons,
     ports: await observePorts(tools, seen, daemons),
     volumes,
     snapshotClasses,
-    policies: policies.map(({ metadata }) => metadata.name),
+    policies,
+    hasNoCeph: await hasNoCeph(tools),
     serviceAccount: account?.metadata.name,
   };
+}
+
+/** `jackdaw status` falls back to one namespace, so its empty list proves nothing. */
+async function hasNoCeph({ kube }: Tools): Promise<boolean> {
+  try {
+    return (await kube.list(CephCluster)).length === 0;
+  } catch (error) {
+    if (!isKubeError(error, "notFound", "forbidden")) throw error;
+    return error.code === "notFound";
+  }
+}
+
+/** The interfaces that Multus has given to a Pod. */
+export function interfacesOf({ metadata }: Pod): { interface?: string; ips?: string[] }[] {
+  const text = metadata.annotations?.["k8s.v1.cni.cncf.io/network-status"] ?? "";
+  return [parseJson(text)].flat().filter((each) => typeof each === "object" && each !== null);
 }
 
 /** An OSD in `ceph osd dump`. */
@@ -100,9 +123,11 @@ interface OsdAddresses extends OsdMapEntry {
   readonly heartbeat_back_addrs?: AddressVector;
 }
 
-/** Reads `10.0.0.1:3300` and `[fd00::1]:3300`. An OSD that never ran has the port 0. */
+/**
+ * Reads `10.0.0.1:3300`, `[fd00::1]:3300` and `mon1:3300`. An OSD that never ran has the port 0.
+ */
 function parseAddress(text: string): Address[] {
-  const [, host, port] = /^\[?([\da-f.:]+?)\]?:([1-9]\d*)$/i.exec(text.trim()) ?? [];
+  const [, host, port] = /^\[?([\w.:-]+?)\]?:([1-9]\d*)$/.exec(text.trim()) ?? [];
   return host === undefined ? [] : [{ host, port: Number(port) }];
 }
 
@@ -134,14 +159,15 @@ async function observePorts(
     return at.map((address) => ({ ...mon, ...address, node: pod?.spec?.nodeName }));
   });
   const ofOsds = (osdMap?.osds ?? []).flatMap((osd: OsdAddresses) => {
-    const pod = byId.get(`${osdApp} ${osd.osd}`)?.find(isRunning);
+    const pod = byId.get(`${apps.osd} ${osd.osd}`)?.find(isRunning);
     if (pod === undefined) return [];
     const isDown = osd.up === 0;
     const common = { daemon: `osd.${osd.osd}`, type: "osd", isDown } as const;
+    const hosts = [pod.status?.podIP, ...interfacesOf(pod).flatMap(({ ips = [] }) => ips)];
     const portsFor = (use: DaemonPort["use"], vector: AddressVector | undefined) =>
       addressesIn(vector)
         // the map keeps the last address of an OSD that is down, which another Pod may have now
-        .filter(({ host }) => !isDown || host === pod.status?.podIP)
+        .filter(({ host }) => !isDown || hosts.includes(host))
         .map((address) => ({ ...common, ...address, use, node: pod.spec?.nodeName }));
     return [
       ...portsFor("public", osd.public_addrs),

@@ -38,6 +38,24 @@ export function runOf({ metadata: { name, labels = {} } }: Stored<KubeObject>): 
   return `${name}-`.startsWith(`${nameOfRun(id)}-`) ? id : undefined;
 }
 
+/** How a volume names its claim, and a content its snapshot. */
+export interface Reference {
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly uid?: string;
+}
+
+/**
+ * Whether a reference names an object of the run. A UID alone proves nothing: whoever may write a
+ * Lease can record any.
+ */
+export function refersToRun(
+  run: { readonly id: string; readonly namespace: string },
+  { namespace, name = "" }: Reference = {},
+): boolean {
+  return namespace === run.namespace && name.startsWith(`${nameOfRun(run.id)}-`);
+}
+
 /**
  * Whether a driver has created the volume for the claim with this UID. Kubernetes also writes the
  * UID into an existing volume that it binds, but only a provisioner puts it into the name.
@@ -80,7 +98,7 @@ export function unclaimedVolumes(
 export interface VolumeSnapshotContent extends KubeObject {
   readonly spec: {
     readonly deletionPolicy: string;
-    readonly volumeSnapshotRef: { readonly uid?: string };
+    readonly volumeSnapshotRef: Reference;
   };
 }
 

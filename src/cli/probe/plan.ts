@@ -7,19 +7,20 @@ import {
   type StorageClass,
 } from "../../api/object-bucket-claim/storage-class.ts";
 import { isTrue } from "../../api/shared/is-true.ts";
+import { filesystemIn, isServed } from "../../ceph/commands/fs.ts";
 import { hasRegistered } from "../../csi/observe/drivers.ts";
 import { typeOf } from "../../csi/observe/volumes.ts";
 import { labelled, named } from "../../daemons/lookups.ts";
-import { apps } from "../../daemons/names.ts";
 import { schedulingOf } from "../../daemons/pod/placement.ts";
 import { hostnameOf, isNodeReady, isSchedulable } from "../../daemons/pod/schedulable-nodes.ts";
-import type { Node, Stored } from "../../kube/index.ts";
+import { apps } from "../../kinds/ceph-cluster/for-commands.ts";
+import type { Node, Pod, Stored } from "../../kube/index.ts";
 import { healthFaults } from "../../reconcile/health/faults.ts";
 import { plural, sayObjects } from "../../text.ts";
 import { SettingsError } from "../read-flags.ts";
-import { isRook } from "../status/observe/operator.ts";
+import { isRook, lastCheckOf } from "../status/observe/operator.ts";
 import type { Observed } from "../status/observe.ts";
-import { osdApp, type Site } from "./observe.ts";
+import type { Site } from "./observe.ts";
 import { unclaimedVolumes } from "./ownership.ts";
 
 /** What the user has asked for. */
@@ -50,6 +51,7 @@ export interface PlannedNode {
   /** The same for mons, and for OSDs. */
   readonly hasMon: boolean;
   readonly hasOsd: boolean;
+  readonly hasEncryptedOsd: boolean;
   /** The classes whose volumes applications may want on it. */
   readonly classes: readonly Stored<StorageClass>[];
   /** For each module that it needs, what needs it. */
@@ -82,10 +84,15 @@ export interface Plan extends Site {
 
 /** @throws SettingsError if a choice names nothing, or if there is no image or no node */
 export function makePlan(site: Site, choices: Choices): Plan {
-  const { cluster, clusters, deployments } = site.seen;
+  const { cluster, deployments } = site.seen;
   const spec = cluster && withDefaults(cluster.spec);
   const classes = planClasses(site, choices);
-  const ownNetwork: Network = spec?.network.hostNetwork ? "host" : "pod";
+  // a setting of Rook's operator can override the spec
+  const isOnHost =
+    site.daemons.length > 0
+      ? site.daemons.some((pod) => pod.spec?.hostNetwork)
+      : spec?.network.hostNetwork;
+  const ownNetwork: Network = isOnHost ? "host" : "pod";
   const ofCluster = cluster !== undefined && isExternal(cluster) ? [] : [ownNetwork];
   const cephNetworks: Network[] = cluster === undefined ? ["pod", "host"] : ofCluster;
   const forVolumes = classes.flatMap((each) => (each.isBucket ? [] : each.storageClass));
@@ -95,23 +102,35 @@ export function makePlan(site: Site, choices: Choices): Plan {
     spec,
     image: imageFor(site.seen, choices),
     cephNetworks,
-    listensAsCeph: clusters?.length === 0 && deployments.length + site.ports.length === 0,
+    listensAsCeph: site.hasNoCeph && deployments.length + site.ports.length === 0,
     dataDir: spec?.dataDirHostPath || choices.dataDir,
     nodes: planNodes(site, choices, { spec, cephNetworks, forVolumes }),
     classes,
   };
 }
 
+function imageOfDriver(pods: Observed["csi"]["pods"]): string | undefined {
+  const containers = pods?.flatMap(({ spec }) => spec?.containers ?? []);
+  return containers?.find(({ name }) => /^csi-(rbd|cephfs)plugin$/.test(name))?.image;
+}
+
+/** A node that lacks Ceph's large image uses that of its driver, if it has one. */
+export function imageOn({ seen, daemons, choices, image }: Plan, nodeName: string): string {
+  const isHere = ({ spec }: Pod) => spec?.nodeName === nodeName;
+  const isListed = named(seen.nodes, nodeName).some(({ status }) =>
+    status?.images?.some(({ names }) => names?.includes(image)),
+  );
+  if (choices.image !== undefined || isListed || daemons.some(isHere)) return image;
+  return imageOfDriver(seen.csi.pods?.filter(isHere)) ?? image;
+}
+
 /** The images of Rook and of ceph-csi are built on Ceph's, and so have Python. */
 function imageFor(seen: Observed, { image }: Choices): string {
-  const ofDriver = seen.csi.pods
-    ?.flatMap(({ spec }) => spec?.containers ?? [])
-    .find(({ name }) => /^csi-(rbd|cephfs)plugin$/.test(name));
   const [ofOperator] = seen.operator?.deployment?.spec?.template.spec?.containers ?? [];
   const found =
     image ||
     seen.cluster?.spec.cephVersion?.image ||
-    ofDriver?.image ||
+    imageOfDriver(seen.csi.pods) ||
     (isRook(seen) && ofOperator?.image);
   if (found) return found;
   throw new SettingsError(
@@ -143,29 +162,55 @@ function planClasses(site: Site, choices: Choices): PlannedClass[] {
       const isBucket = ofBuckets.includes(storageClass);
       const own = isBucket
         ? obstacleToBucket(storageClass)
-        : obstacleToVolume(site.volumes, nameOf(storageClass));
+        : (obstacleToVolume(site.volumes, nameOf(storageClass)) ??
+          obstacleToFiles(site.seen, storageClass));
       const snapshotClass = isBucket ? undefined : snapshotClassFor(site, storageClass);
       return { storageClass, isBucket, skipped: ofAll ?? own, snapshotClass };
     });
 }
 
+/** An external cluster's recorded health counts for so long. */
+const recordedMs = 600_000;
+
+/**
+ * The health checks that the operator has recorded for an external cluster, unless they are old.
+ */
+function recordedChecks(seen: Observed) {
+  const { cluster, now } = seen;
+  const status = cluster !== undefined && isExternal(cluster) ? cluster.status?.ceph : undefined;
+  const lastCheck = lastCheckOf(seen);
+  const isOld = lastCheck !== undefined && now - Date.parse(lastCheck) > recordedMs;
+  return status?.health?.startsWith("HEALTH_") && !isOld ? (status.details ?? {}) : undefined;
+}
+
 /** Why the cluster must get no claim now; undefined if it may. */
-function obstacleToClaims({ ceph, cluster, shutdown, recovery }: Observed): string | undefined {
+function obstacleToClaims(seen: Observed): string | undefined {
+  const { ceph, shutdown, recovery } = seen;
   if (shutdown !== undefined) return "the cluster is shut down";
   if (recovery !== undefined) return "the cluster is being recovered";
-  const ofExternal =
-    cluster !== undefined && isExternal(cluster) ? cluster.status?.ceph : undefined;
-  const recorded = ofExternal?.health?.startsWith("HEALTH_")
-    ? (ofExternal.details ?? {})
-    : undefined;
+  const recorded = recordedChecks(seen);
   const checks = ceph.type === "answered" ? ceph.health.status.health.checks : recorded;
   if (checks === undefined || "error" in checks) return "Ceph has not said how full it is";
   const full = Object.keys(checks).find((code) => /^(OSD|POOL)_\w*FULL$/.test(code));
   if (full !== undefined) return `the cluster is full or nearly full (${full})`;
-  const faults = ceph.type === "answered" ? healthFaults(ceph.health) : [];
-  return faults.some(({ stopsClients }) => stopsClients)
+  const isPaused = recorded?.["OSDMAP_FLAGS"]?.message?.includes("pause");
+  const clientsWait =
+    ceph.type === "answered"
+      ? healthFaults(ceph.health).some(({ stopsClients }) => stopsClients)
+      : "PG_AVAILABILITY" in checks || isPaused;
+  return clientsWait
     ? "Ceph does not serve all its pools, so a mount could hang; see jackdaw status"
     : undefined;
+}
+
+/** Without an MDS, the driver creates no volume of a file system. */
+function obstacleToFiles(seen: Observed, { parameters }: StorageClass): string | undefined {
+  const { fsMap } = seen.applications;
+  const name = parameters?.["fsName"];
+  if (name === undefined) return undefined;
+  const found = fsMap && filesystemIn(fsMap, name);
+  const isDown = found ? !isServed(found.mdsmap) : "MDS_ALL_DOWN" in (recordedChecks(seen) ?? {});
+  return isDown ? `file system ${name} may have no active MDS; see jackdaw status` : undefined;
 }
 
 /** Why a class must get no claim for a volume; undefined if it may. */
@@ -180,6 +225,8 @@ export function obstacleToVolume(volumes: Site["volumes"], className: string): s
 function obstacleToBucket({ parameters, reclaimPolicy }: StorageClass): string | undefined {
   const shared = parameters?.["bucketName"];
   if (shared) return `a claim would get the existing bucket ${shared}`;
+  if (parameters?.["endpoint"] && !parameters["objectStoreName"])
+    return "it names a gateway instead of a CephObjectStore";
   return reclaimPolicy === "Retain"
     ? "its reclaimPolicy is Retain, so the operator would keep the probe's bucket"
     : undefined;
@@ -256,7 +303,7 @@ function planNode(site: Site, node: Stored<Node>, needs: Needs, isNamed: boolean
   const { spec, cephNetworks, forVolumes } = needs;
   const { name } = node.metadata;
   const has = (type: "mon" | "osd") => {
-    const pods = labelled(site.daemons, "app", type === "mon" ? apps.mon : osdApp);
+    const pods = labelled(site.daemons, "app", type === "mon" ? apps.mon : apps.osd);
     if (pods.length > 0) return pods.some((pod) => pod.spec?.nodeName === name);
     if (spec === undefined) return isNamed || takesApplications(node);
     const placement = schedulingOf(spec.placement["all"], spec.placement[type]);
@@ -274,8 +321,8 @@ function planNode(site: Site, node: Stored<Node>, needs: Needs, isNamed: boolean
         modulesOf(each).map((one) => [one, `StorageClass ${each.metadata.name}`] as const),
       ),
   );
-  if (hasOsd && spec !== undefined && encryptsOsds(spec, node))
-    modules.set("dm_crypt", "the encryption of OSDs");
+  const hasEncryptedOsd = hasOsd && spec !== undefined && encryptsOsds(spec, node);
+  if (hasEncryptedOsd) modules.set("dm_crypt", "the encryption of OSDs");
   // the kernel's client calls Ceph from the node's own network
   const networks = new Set<Network>([
     ...cephNetworks,
@@ -289,6 +336,7 @@ function planNode(site: Site, node: Stored<Node>, needs: Needs, isNamed: boolean
     servesCeph: hasMon || hasOsd,
     hasMon,
     hasOsd,
+    hasEncryptedOsd,
     classes,
     modules,
     networks: networks.size === 0 ? ["pod"] : [...networks],

@@ -13,7 +13,7 @@ import {
   type Volume,
 } from "../../kube/index.ts";
 import { metadataIn } from "./ownership.ts";
-import type { Plan } from "./plan.ts";
+import { imageOn, type Plan } from "./plan.ts";
 import { type Actions, type AnswerTo, container, type Reply } from "./program.ts";
 import { type Run, waitFor } from "./tools.ts";
 
@@ -67,7 +67,7 @@ function podFor(run: Run, plan: Plan, wish: PodWish): Pod {
       containers: [
         {
           name: container,
-          image: plan.image,
+          image: imageOn(plan, node),
           imagePullPolicy: "IfNotPresent",
           command: ["sh", "-c", `trap exit TERM; sleep ${seconds} & wait`],
           resources: {

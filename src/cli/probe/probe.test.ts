@@ -209,7 +209,8 @@ describe("the nodes", () => {
   });
 
   test("have checks that Pod Security forbids reported as not checked", async () => {
-    const { report, kube } = await probeScene();
+    const { report, kube, attach, mounters } = await probeScene();
+    await attach("node2", "db");
     const create = kube.create.bind(kube);
     kube.create = (kind, object) =>
       kind.kind === Pod.kind && /hostPath|hostNetwork/.test(JSON.stringify(object))
@@ -222,8 +223,9 @@ describe("the nodes", () => {
     expect(found.nodes[0]?.checks).toMatchObject({
       network: { verdict: "unchecked" },
       store: { verdict: "unchecked" },
-      mount: { verdict: "ok" },
+      mount: { verdict: "unchecked" },
     });
+    expect(mounters()).toEqual(["node2"]);
     expect(reasonsOf(found)).toContain("violates PodSecurity");
   });
 

@@ -71,6 +71,13 @@ afterAll(() => {
     expect(wrong?.answer?.peers).toEqual([{ failure: expect.any(String), isRefused: false }]);
   });
 
+  test("listens on none of Ceph's ports if one of them is taken", async () => {
+    const { port } = await serve(() => {});
+    const request = { host, token, modules: [], ports: [0, port], choices: [], seconds: 1 };
+
+    expect((await ask("begin", request)).answer).toMatchObject({ ports: [], taken: [port] });
+  });
+
   test("tells lost large packets from lost small ones, and a daemon from another program", async () => {
     const losesLarge = await serve((socket) => {
       socket.write("ceph");

@@ -47,8 +47,8 @@ interface Sample {
 
 export interface Actions {
   /**
-   * Describes the node. For `seconds`, it listens on the free ones of `ports`, and on the first
-   * free one of `choices`.
+   * Describes the node. For `seconds`, it listens on `ports` unless one of them is `taken`, and
+   * on the first free one of `choices`.
    */
   begin(request: {
     token: string;
@@ -61,6 +61,7 @@ export interface Actions {
     addresses: string[];
     loaded: string[];
     ports: number[];
+    taken: number[];
   };
   /** `peers` are Pods of the command. Of `ports`, it only awaits the greeting. */
   reach(request: {

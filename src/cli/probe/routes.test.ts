@@ -8,15 +8,22 @@ import { routesAmong, type Station } from "./routes.ts";
  * Nodes with an OSD each. Node N has the address 10.0.0.N, and also 10.1.0.N and 10.2.0.N: on its
  * host, or as the interfaces of Multus.
  */
-function callsIn(count: number, on: Network, network: CephClusterSpec["network"] = {}) {
+function callsIn(
+  count: number,
+  on: Network,
+  network: CephClusterSpec["network"] = {},
+  more: object = {},
+) {
   const numbers = Array.from({ length: count }, (_, index) => index + 1);
   const plan = {
     seen: {},
     spec: withDefaults({ network }),
     choices: { peers: 4 },
     cephNetworks: [on],
+    classes: [],
     nodes: numbers.map((n) => ({ name: `node${n}`, servesCeph: true, hasOsd: true })),
     ports: numbers.map((n) => ({ type: "osd", use: "public", node: `node${n}`, port: 6800 })),
+    ...more,
   } as unknown as Plan;
   const stations = numbers.map((n) => {
     const attached = [
@@ -50,6 +57,14 @@ test("nine nodes try all their pairs", () => {
   );
 
   expect(new Set(pairs).size).toBe(36);
+});
+
+test("a node calls the OSDs of each of its peers, also if others have OSDs between them", () => {
+  const nodes = [1, 6, 7].map((n) => ({ name: `node${n}`, servesCeph: true, hasOsd: true }));
+
+  const [first] = callsIn(12, "host", {}, { nodes });
+
+  expect(first?.ports.map(({ node }) => node)).toEqual(expect.arrayContaining(["node6", "node7"]));
 });
 
 const addressRanges = { public: ["10.1.0.0/16"], cluster: ["10.2.0.0/16"] };

@@ -1,11 +1,13 @@
 // Decides who calls whom. Each Pod calls the mons and a few nodes, so the work grows linearly.
+// Only the few nodes that will mount a volume call all OSDs.
 
-import { BlockList, isIPv6 } from "node:net";
+import { isIPv6 } from "node:net";
 import type { CephNetwork } from "../../api/ceph-cluster/attachments.ts";
+import { inNetworks, parseAddress } from "../../csi/observe/client-addresses.ts";
 import type { Pod, Stored } from "../../kube/index.ts";
-import { parseJson } from "../../text.ts";
 import { isRook } from "../status/observe/operator.ts";
-import type { DaemonPort } from "./observe.ts";
+import { allCandidates } from "./mounts.ts";
+import { type DaemonPort, interfacesOf } from "./observe.ts";
 import type { Network, Plan, PlannedNode } from "./plan.ts";
 import type { Address, AnswerTo } from "./program.ts";
 
@@ -51,20 +53,6 @@ function nextTo(node: string, index: number, all: readonly string[], most: numbe
   return ring.filter((name) => name !== node).slice(0, most);
 }
 
-function isInRanges(host: string, ranges: readonly string[]): boolean {
-  const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");
-  return ranges.some((range) => {
-    const [address = "", bits] = range.split("/");
-    const list = new BlockList();
-    try {
-      list.addSubnet(address, Number(bits), familyOf(address));
-    } catch {
-      return false;
-    }
-    return list.check(host, familyOf(host));
-  });
-}
-
 /** The address that a daemon in the station's place would have on one of Ceph's networks. */
 function hostOn(plan: Plan, station: Station, network: CephNetwork): string | undefined {
   const { pod, facts, node } = station;
@@ -73,19 +61,14 @@ function hostOn(plan: Plan, station: Station, network: CephNetwork): string | un
     ipFamily === undefined || isIPv6(host) === (ipFamily === "IPv6");
   const attachment = attachments?.[network];
   if (attachment !== undefined) {
-    const text = pod.metadata.annotations?.["k8s.v1.cni.cncf.io/network-status"] ?? "";
-    const listed = [parseJson(text)].flat() as (
-      | { interface?: string; ips?: string[] }
-      | undefined
-    )[];
-    return listed.find((each) => each?.interface === attachment.interface)?.ips?.find(isOfFamily);
+    const own = interfacesOf(pod).find((each) => each.interface === attachment.interface);
+    return own?.ips?.find(isOfFamily);
   }
   if (station.network === "host") {
     const isOfDaemon = (host: string) =>
       plan.ports.some((port) => port.node === node && port.use === network && port.host === host);
-    const inUse =
-      facts.addresses.find(isOfDaemon) ??
-      facts.addresses.find((host) => isInRanges(host, ranges?.[network] ?? []));
+    const valid = (ranges?.[network] ?? []).flatMap((range) => parseAddress(range) ?? []);
+    const inUse = facts.addresses.find(isOfDaemon) ?? facts.addresses.find(inNetworks(valid));
     if (inUse !== undefined) return inUse;
   }
   if (network === "cluster") return undefined;
@@ -111,7 +94,10 @@ export function routesAmong(plan: Plan, stations: readonly Station[]): (from: St
   );
   const portsOfNodes = Map.groupBy(plan.ports, ({ type, node }) => (type === "osd" ? node : ""));
   const mons = portsOfNodes.get("") ?? [];
-  const osdNodes = [...portsOfNodes.keys()].flatMap((node) => node || []).sort();
+  const osdNodes = [...portsOfNodes.keys()]
+    .flatMap((node) => node || [])
+    .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const mounting = allCandidates(plan);
   return (from) => {
     const own = planned.get(from.node);
     const index = plan.nodes.findIndex(({ name }) => name === from.node);
@@ -127,7 +113,10 @@ export function routesAmong(plan: Plan, stations: readonly Station[]): (from: St
 
     const network = isLikeDaemon ? from.network : plan.cephNetworks[0];
     const candidates = (network && !needsOnlyMons && listeners.get(network)) || [];
-    const chosen = next(candidates.map(({ node }) => node));
+    const names = candidates.map(({ node }) => node);
+    // the clocks of the mons must agree with each other
+    const withMons = own?.hasMon ? names.filter((node) => planned.get(node)?.hasMon) : [];
+    const chosen = [...next(names), ...next(withMons)];
     const others = candidates.filter(({ node }) => chosen.includes(node));
     const peers = others.flatMap((to) => {
       const [port = 0] = to.facts.ports;
@@ -142,7 +131,9 @@ export function routesAmong(plan: Plan, stations: readonly Station[]): (from: St
       ];
     });
 
-    const called = isOperator ? osdNodes : [from.node, ...next(osdNodes)];
+    const callsAll = isOperator || (from.network === "host" && mounting.has(from.node));
+    // a peer's OSDs tell a firewall that lets only Ceph through from a broken network
+    const called = callsAll ? osdNodes : [...new Set([from.node, ...chosen, ...next(osdNodes)])];
     const osds = (needsOnlyMons ? [] : called)
       .flatMap((node) => portsOfNodes.get(node) ?? [])
       .filter(({ use }) => use === "public" || isLikeOsd);

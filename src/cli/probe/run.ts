@@ -16,7 +16,7 @@ import { readTimeout, SettingsError, type Switches, type Texts } from "../read-f
 import { confirmationFor, screenOf } from "../terminal.ts";
 import { findRuns } from "./clean-up.ts";
 import { observeSite } from "./observe.ts";
-import { type Choices, makePlan } from "./plan.ts";
+import { type Choices, makePlan, type Plan } from "./plan.ts";
 import { probe, removeDeadRuns } from "./probe.ts";
 import { askBy } from "./program.ts";
 import { exitCodeOf, makeReport } from "./report.ts";
@@ -34,6 +34,11 @@ export type ProbeFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"
   Texts<"image" | "peers" | "mounts" | "data-dir"> &
   Switches<"speed" | "no-volumes" | "clean" | "strict" | "dry-run" | "yes"> &
   Readonly<Record<"node" | "class", readonly string[] | undefined>>;
+
+/** After a longer wait for the user's answer, the command looks at the cluster again. */
+const freshMs = 60_000;
+/** npx passes a Ctrl-C on, although the terminal has sent it to the command too. */
+const repeatMs = 1000;
 
 function readCount(flag: string, text: string): number {
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
@@ -92,15 +97,13 @@ async function clean(tools: Tools, session: Session, timeoutMs: number): Promise
   const { flags, io, namespace, ownNamespace } = session;
   const isJson = flags.output === "json";
   const runs = await findRuns(tools, [namespace, ownNamespace]);
-  const idsOf = (isAlive: boolean) =>
-    runs.flatMap((run) => (run.isAlive === isAlive ? run.id : []));
-  const alive = idsOf(true);
-  const ended = idsOf(false);
-  if (ended.length > 0) {
+  if (runs.some(({ isAlive }) => !isAlive)) {
     const exitCode = await askUser(session, explainOtherRuns(runs));
     if (exitCode !== undefined) return exitCode;
   }
-  const marks = await removeDeadRuns(tools, runs, timeoutMs);
+  const { marks, resumed } = await removeDeadRuns(tools, runs, timeoutMs);
+  const alive = runs.flatMap(({ id, isAlive }) => (isAlive || resumed.includes(id) ? id : []));
+  const ended = runs.flatMap(({ id }) => (alive.includes(id) ? [] : id));
   const target = { ...tools.access, namespace };
   const { problems } = makeReport({ marks, target, run: "", seconds: 0, nodes: [], classes: [] });
   const ofAlive = alive.map(
@@ -108,7 +111,7 @@ async function clean(tools: Tools, session: Session, timeoutMs: number): Promise
   );
   if (isJson) io.print(formatJson({ ended, alive, problems }));
   else if (problems.length > 0) io.print(renderFindings(problems, screenOf(io.stdout, io.env)));
-  else io.print(`${ofAlive.join("")}Nothing is left of earlier runs.\n`);
+  else io.print(`${ofAlive.join("")}Nothing is left of earlier runs in namespace ${namespace}.\n`);
   return problems.length === 0 ? 0 : 2;
 }
 
@@ -120,6 +123,13 @@ async function namespaceForPods({ kube }: Tools, { namespace, ownNamespace, flag
   throw new SettingsError(`there is no namespace ${namespace}; create it, or name another with -n`);
 }
 
+/** The plan for the cluster as it is now. @throws SettingsError if it has other steps */
+async function planAgain(tools: Tools, agreed: Plan, namespace: string): Promise<Plan> {
+  const plan = makePlan(await observeSite(tools, agreed.seen.namespace), agreed.choices);
+  if (explainPlan(plan, namespace).join() === explainPlan(agreed, namespace).join()) return plan;
+  throw new SettingsError("the cluster has changed while the command waited; run it again");
+}
+
 /** The command, once it has its clients. Resolves to the exit code. */
 export async function probeCluster(tools: Tools, session: Session): Promise<number> {
   const { flags, io, id } = session;
@@ -127,13 +137,16 @@ export async function probeCluster(tools: Tools, session: Session): Promise<numb
   const timeoutMs = readTimeout(flags.timeout ?? "2m");
   if (flags.clean) return clean(tools, session, timeoutMs);
   const namespace = await namespaceForPods(tools, session);
-  const plan = makePlan(await observeSite(tools, session.namespace), choices);
+  const proposed = makePlan(await observeSite(tools, session.namespace), choices);
+  const proposedAt = tools.clock.now();
   const others = await findRuns(tools, [namespace, session.ownNamespace]);
-  const steps = [...explainOtherRuns(others), ...explainPlan(plan, namespace)];
+  const steps = [...explainOtherRuns(others), ...explainPlan(proposed, namespace)];
   const exitCode = await askUser(session, steps);
   if (exitCode !== undefined) return exitCode;
+  const isStale = tools.clock.now() - proposedAt > freshMs;
+  const plan = isStale ? await planAgain(tools, proposed, namespace) : proposed;
 
-  const signal = io.untilStopped("unread");
+  const signal = io.untilStopped("unread", repeatMs);
   signal.addEventListener("abort", () =>
     tools.say("Stopping; if you end the clean-up too, run the command with --clean later"),
   );

@@ -6,7 +6,8 @@ import { renderProblem } from "../status/screen.ts";
 import { type Screen, saySize, table, wrap } from "../terminal.ts";
 import type { OtherRun } from "./clean-up.ts";
 import { classChecks, nodeChecks, sayMs } from "./marks.ts";
-import type { Plan } from "./plan.ts";
+import { allCandidates } from "./mounts.ts";
+import { imageOn, type Plan } from "./plan.ts";
 import type { Cell, Finding, Remark, Report } from "./report.ts";
 import { cephPorts, ownPorts } from "./routes.ts";
 import { keepsStore, stationWishes } from "./try-nodes.ts";
@@ -18,18 +19,20 @@ const widest = 120;
 
 /** What the command will do with the objects of other runs. */
 export function explainOtherRuns(runs: readonly OtherRun[]): string[] {
-  return runs.map(({ id, namespace, isAlive, objects }) =>
-    isAlive
-      ? `Leave run ${id} alone, which is still alive.`
-      : `Remove what run ${id} has left in namespace ${namespace}, with its volumes: ${sayObjects(objects, 8)}.`,
-  );
+  return runs.map(({ id, namespace, isAlive, objects, volumes }) => {
+    if (isAlive) return `Leave run ${id} alone, which is still alive.`;
+    const data = volumes.length === 0 ? "" : ` Delete ${sayObjects(volumes, volumes.length)}.`;
+    return `Remove what run ${id} has left in namespace ${namespace}: ${sayObjects(objects, 8)}.${data}`;
+  });
 }
 
 /** What a run will create and do, one sentence for each item. */
 export function explainPlan(plan: Plan, namespace: string): string[] {
-  const { choices, image, dataDir } = plan;
+  const { choices, dataDir } = plan;
   const nodes = plan.nodes.filter(({ skipped }) => skipped === undefined);
   const wishes = stationWishes(plan);
+  const names = [...new Set(wishes.map(({ node }) => node))];
+  const images = [...new Set(names.map((name) => imageOn(plan, name)))];
   const onHost = wishes.filter(({ isOnHostNetwork }) => isOnHostNetwork).length;
   const ports = plan.listensAsCeph ? `${cephPorts.toSorted((a, b) => a - b).join(", ")} and ` : "";
   const withStore = nodes.filter((node) => keepsStore(plan, node)).map(({ name }) => name);
@@ -41,12 +44,17 @@ export function explainPlan(plan: Plan, namespace: string): string[] {
     return `Claim 1 GiB of ${name}, and mount it in Pods on up to ${counted(Math.min(choices.mounts, nodes.length), "node")}.${snapshot ?? ""}`;
   });
   return [
-    `Start ${counted(wishes.length, "Pod")} of the image ${image} in namespace ${namespace}, on ${sayObjects(nodes.map(({ name }) => name))}; ${onHost} of them on the host network. They listen on TCP ${ports}${ownPorts[0]}, and call each other and Ceph's daemons.`,
+    `Start ${counted(wishes.length, "Pod")} of the image ${images.join(" or ")} in namespace ${namespace}, on ${sayObjects(names)}; ${onHost} of them on the host network. They listen on TCP ${ports}${ownPorts[0]}, and call each other and Ceph's daemons. A node that lacks the image pulls it.`,
     "Read /lib/modules in a further Pod, where a node has not loaded a module that it needs.",
     ...(withStore.length === 0
       ? []
       : [`Write one temporary file in ${dataDir} on ${sayObjects(withStore)}, in a Pod as root.`]),
     ...ofClasses,
+    ...(plan.cephNetworks.length === 0 && allCandidates(plan).size > 0
+      ? [
+          "Mount without a call to the external OSDs. If a node cannot reach them, its mount can hang until a reboot.",
+        ]
+      : []),
     ...(choices.measuresSpeed
       ? [`Load each volume for ${3 * speedSeconds} s, with up to 512 MiB. Applications may notice.`]
       : []),
@@ -109,8 +117,9 @@ function renderFinding(finding: Finding, screen: Screen): string {
 
 function renderRemarks(title: string, remarks: readonly Remark[], screen: Screen): string[] {
   const lines = remarks.map(({ checks, nodes, classes, text }) => {
-    const subjects = sayObjects([...classes, ...nodes]);
-    return wrap(`${subjects} (${checks.join(", ")}): ${text}`, screen.width, "- ", "  ");
+    const subjects = [...classes, ...nodes];
+    const about = subjects.length === 0 ? "" : `${sayObjects(subjects)} (${checks.join(", ")}): `;
+    return wrap(about + text, screen.width, "- ", "  ");
   });
   return lines.length === 0 ? [] : [[screen.paint("bold", title), ...lines].join("\n")];
 }

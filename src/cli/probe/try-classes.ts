@@ -1,11 +1,12 @@
 // Shares the nodes out among the classes, and sends a volume or a bucket of each on its trip.
 
-import type { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { hasRegistered } from "../../csi/observe/drivers.ts";
 import { classCause } from "../status/applications/class-causes.ts";
+import { untriedPath } from "./judge-gaps.ts";
 import { nodesCutOff } from "./judge-network.ts";
 import { missingModules } from "./judge-nodes.ts";
 import { type Mark, unchecked } from "./marks.ts";
+import { candidatesFor } from "./mounts.ts";
 import { modulesOf, type Plan, type PlannedClass, type PlannedNode } from "./plan.ts";
 import { inParallel, type Run } from "./tools.ts";
 import { tryBucket } from "./try-bucket.ts";
@@ -14,21 +15,6 @@ import { markStep, tryVolume } from "./try-volume.ts";
 
 /** The most classes that are tried at a time. */
 const atOnce = 4;
-
-interface WithTopology extends StorageClass {
-  readonly allowedTopologies?: readonly {
-    readonly matchLabelExpressions?: readonly { key: string; values: readonly string[] }[];
-  }[];
-}
-
-function isInTopology({ allowedTopologies = [] }: WithTopology, { node }: PlannedNode): boolean {
-  const fits = allowedTopologies.some(({ matchLabelExpressions = [] }) =>
-    matchLabelExpressions.every(({ key, values }) =>
-      values.includes(node.metadata.labels?.[key] ?? ""),
-    ),
-  );
-  return fits || allowedTopologies.length === 0;
-}
 
 /** The part of the names of a class's objects that follows the run's. */
 const suffixOf = (plan: Plan, planned: PlannedClass): string =>
@@ -41,13 +27,11 @@ const suffixOf = (plan: Plan, planned: PlannedClass): string =>
 function nodesFor(plan: Plan, facts: NodeFacts, sound: readonly PlannedNode[], own: PlannedClass) {
   const { storageClass, isBucket } = own;
   if (isBucket) return sound;
-  const able = sound.filter((node) => {
+  const limited = candidatesFor(plan, own).filter((node) => {
     const missing = missingModules(plan, facts, node) ?? [];
     const hasModules = !modulesOf(storageClass).some((module) => missing.includes(module));
-    const hasDriver = hasRegistered(node.node, storageClass.provisioner);
-    return hasDriver && hasModules && isInTopology(storageClass, node);
+    return hasModules && sound.includes(node) && untriedPath(plan, facts, node) === undefined;
   });
-  const limited = able.slice(0, plan.choices.mounts);
   const siblings = plan.classes.filter(
     (each) =>
       each.storageClass.provisioner === storageClass.provisioner &&
@@ -90,6 +74,8 @@ export async function tryClasses(
   );
   const whyNot = (node: PlannedNode) => {
     if (cutOff.has(node.name)) return "a check of the network has failed, so a mount could hang";
+    const untried = untriedPath(plan, facts, node);
+    if (untried !== undefined) return `${untried}, so a mount could hang`;
     const isBeyondLimit = withDriver.indexOf(node) >= plan.choices.mounts;
     return isBeyondLimit
       ? `only ${plan.choices.mounts} nodes mount a volume; raise --mounts`

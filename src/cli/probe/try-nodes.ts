@@ -1,20 +1,15 @@
 // Starts the Pods on the nodes, and collects what they find. judge-nodes.ts and judge-network.ts
 // say what it means.
 
+import { labelled } from "../../daemons/lookups.ts";
+import { apps } from "../../daemons/names.ts";
+import { attachedTo, networksIn } from "../../daemons/pod/multus.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { counted } from "../../text.ts";
 import type { Network, Plan, PlannedNode } from "./plan.ts";
 import { askPod, endPod, existingFolder, folder, type PodWish, startPod } from "./pods.ts";
 import type { Actions, AnswerTo, Reached } from "./program.ts";
-import {
-  cephPorts,
-  ownPorts,
-  type Peer,
-  type Port,
-  routesAmong,
-  type Station,
-  usesMultus,
-} from "./routes.ts";
+import { cephPorts, ownPorts, type Peer, type Port, routesAmong, type Station } from "./routes.ts";
 import { inParallel, type Run, together } from "./tools.ts";
 
 /** Why a Pod has given no answer. */
@@ -62,35 +57,47 @@ export const keepsStore = ({ spec }: Plan, node: PlannedNode): boolean =>
 
 type StationWish = PodWish & Pick<Station, "network">;
 
+/** The annotations with which a Pod gets the networks of Multus that the node's daemons have. */
+function attachmentsOn({ spec, seen }: Plan, { servesCeph, hasOsd }: PlannedNode) {
+  if (spec === undefined || !servesCeph) return undefined;
+  const networks = hasOsd ? (["public", "cluster"] as const) : (["public"] as const);
+  const context = { spec, namespace: seen.namespace };
+  return attachedTo(context, networks, { labels: {}, spec: { containers: [] } }).annotations;
+}
+
 function wishOn(plan: Plan, node: PlannedNode, network: Network): StationWish {
-  const attachments = Object.values(plan.spec?.network.attachments ?? {}).map((each) => ({
-    namespace: plan.seen.namespace,
-    ...each,
-  }));
-  const isAttached = network === "pod" && usesMultus(plan) && node.servesCeph;
   return {
     purpose: network,
     network,
     node: node.name,
     isOnHostNetwork: network === "host",
-    annotations: isAttached ? { [networksAnnotation]: JSON.stringify(attachments) } : undefined,
+    annotations: network === "pod" ? attachmentsOn(plan, node) : undefined,
   };
 }
 
-/** A Pod with the node and the networks of the operator's; none if Ceph has no daemons yet. */
-function wishOfOperator({ seen, ports, nodes }: Plan): StationWish[] {
-  const pod = seen.operator?.pods.find(isReady);
+/** Whether Ceph has no daemons yet, or `--node` does not name the operator's node. */
+export function leavesOutOperator({ seen, ports, choices: { nodes } }: Plan): boolean {
+  const isNamed = seen.operator?.pods.some(({ spec }) => nodes.includes(spec?.nodeName ?? ""));
+  return ports.length === 0 || (nodes.length > 0 && !isNamed);
+}
+
+/** A Pod with the node and the networks of the operator's. */
+function wishOfOperator(plan: Plan): StationWish[] {
+  const pod = plan.seen.operator?.pods.find(isReady);
   const node = pod?.spec?.nodeName;
-  const isLeftOut = !nodes.some(({ name, skipped }) => name === node && skipped === undefined);
-  if (pod === undefined || node === undefined || isLeftOut || ports.length === 0) return [];
-  const networks = pod.metadata.annotations?.[networksAnnotation];
+  if (pod === undefined || node === undefined || leavesOutOperator(plan)) return [];
+  // the operator has its fixed addresses in use
+  const networks = networksIn(pod.metadata.annotations?.[networksAnnotation] ?? "[]").map(
+    (each) => ({ ...each, ips: undefined, mac: undefined }),
+  );
   return [
     {
       purpose: "operator",
       network: "operator",
       node,
       isOnHostNetwork: pod.spec?.hostNetwork === true,
-      annotations: networks === undefined ? undefined : { [networksAnnotation]: networks },
+      annotations:
+        networks.length === 0 ? undefined : { [networksAnnotation]: JSON.stringify(networks) },
     },
   ];
 }
@@ -127,7 +134,11 @@ async function measureStore(run: Run, plan: Plan, node: string): Promise<StoreFa
   const wish = { purpose: "store", node, volume: existingFolder(plan.dataDir), isRoot: true };
   const found = await askOnce(run, plan, wish, "store", { folder });
   if (!("state" in found)) return { ...found, isElsewhere: false };
-  if (found.state !== "noFolder") return found;
+  // a kubelet in a container may not see the folder in which a mon runs
+  const hasMon = labelled(plan.daemons, "app", apps.mon).some(
+    (pod) => pod.spec?.nodeName === node && isReady(pod),
+  );
+  if (found.state !== "noFolder" || hasMon) return found;
   const instead = { purpose: "scratch", node, volume: { emptyDir: {} } };
   const nearby = await askOnce(run, plan, instead, "store", { folder });
   return "state" in nearby ? nearby : { ...nearby, isElsewhere: true };

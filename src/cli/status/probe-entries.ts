@@ -24,7 +24,7 @@ export const probeEntries = {
   },
   ClocksDiffer: {
     meaning:
-      "The clock of a mon's node differs from most others by more than 50 ms, which is a fault from 2 s on. For other nodes, it is a warning from 2 s on.",
+      "The clock of a mon's node differs from those of most other mons by more than 50 ms, which is a fault from 2 s on. For other nodes, it is a warning from 2 s on.",
     remedy: "Let all nodes follow the same time servers.",
   },
   OpenFilesLimit: {

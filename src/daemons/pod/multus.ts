@@ -12,7 +12,7 @@ type Annotations = Record<string, string>;
  * can have no attachments.
  */
 export function attachedTo(
-  { spec, namespace }: BuildContext,
+  { spec, namespace }: Pick<BuildContext, "spec" | "namespace">,
   networks: readonly CephNetwork[],
   parts: TemplateParts,
 ): TemplateParts {
@@ -46,7 +46,7 @@ export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}
  * The elements of Multus' annotation, which is a JSON list or `namespace/name@interface,…`. None if
  * its JSON is invalid.
  */
-function networksIn(text: string): Readonly<Record<string, unknown>>[] {
+export function networksIn(text: string): Readonly<Record<string, unknown>>[] {
   if (!/^\s*[[{]/.test(text))
     return text
       .split(",")

@@ -40,18 +40,7 @@ export function nodeCause(seen: Observed, wait: Wait): Cause | undefined {
   const [node] = named(seen.nodes, nodeNameOf(wait));
   if (node === undefined) return undefined;
   const { name } = node.metadata;
-  if (nodeTrouble(node) !== undefined) {
-    const help = [
-      advise("bring the node back up; for details", command`kubectl describe node ${name}`),
-    ];
-    return {
-      code: "NodeNotReady",
-      link: "Pod",
-      because: `node ${name} is not ready`,
-      help,
-      follows: [`node ${name}`],
-    };
-  }
+  if (nodeTrouble(node) !== undefined) return notReadyCause(name);
   if (needsReboot(seen, node)) return rebootCause(name);
   if (wait.stage === "unmount")
     return hasRegistered(node, wait.driver)
@@ -64,6 +53,14 @@ export function nodeCause(seen: Observed, wait: Wait): Cause | undefined {
     fenceCause(seen, node)
   );
 }
+
+export const notReadyCause = (name: string): Cause => ({
+  code: "NodeNotReady",
+  link: "Pod",
+  because: `node ${name} is not ready`,
+  help: [advise("bring the node back up; for details", command`kubectl describe node ${name}`)],
+  follows: [`node ${name}`],
+});
 
 /** The operator's fence refuses the node's clients, and its taint may have evicted the plugin. */
 const rebootCause = (name: string): Cause => ({

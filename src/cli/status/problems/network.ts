@@ -31,7 +31,7 @@ const awaitsMons = (cluster: Observed["cluster"]) =>
   cluster !== undefined &&
   /Configuring Ceph Mons|to reach quorum/.test(readRookStatus(cluster).message);
 /** Ceph warns from 0.05 s on, but a mon's lease lasts 5 s. */
-const harmfulSkewSeconds = 2;
+export const harmfulSkewSeconds = 2;
 /** Milliseconds for which a mon's restart or failed probe explains why others get no answer. */
 const unstableMs = 600_000;
 

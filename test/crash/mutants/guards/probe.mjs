@@ -3,10 +3,24 @@ import { inFile } from "../in-file.mjs";
 const folder = "src/cli/probe";
 const ofCleanUp = (file, rows) => inFile(`${folder}/${file}`, `${folder}/clean-up.test.ts`, rows);
 const ofRun = (file, rows) => inFile(`${folder}/${file}`, `${folder}/probe.test.ts`, rows);
+const ofDoubts = (file, rows) => inFile(`${folder}/${file}`, `${folder}/doubts.test.ts`, rows);
 
 /** The guards with which `jackdaw probe` mounts, changes and deletes only what is its own. */
 export const mutants = [
   ...ofCleanUp("ownership.ts", [
+    [
+      "probe-trusts-a-uid-of-another-name",
+      "with another name whose UID",
+      " && name.startsWith(`${nameOfRun(run.id)}-`)",
+      "",
+    ],
+    [
+      "probe-trusts-a-uid-of-another-namespace",
+      "with another namespace whose UID",
+      "namespace === run.namespace &&",
+      "",
+    ],
+    ["probe-ignores-the-label-app", "without the label app", 'labels["app"] !== app ||', ""],
     [
       "probe-trusts-copied-labels",
       "with copied labels",
@@ -53,6 +67,32 @@ export const mutants = [
   ]),
   ...ofCleanUp("clean-up.ts", [
     [
+      "probe-takes-the-volume-of-any-uid",
+      "with another name whose UID",
+      "refersToRun(run, spec?.claimRef)", "spec",
+    ],
+    [
+      "probe-takes-the-content-of-any-uid",
+      "with another name whose UID",
+      "refersToRun(run, spec.volumeSnapshotRef)",
+      "true",
+    ],
+    ["probe-lists-by-labels-alone", "with copied labels", "runOf(object) !== undefined", "true"],
+    ["probe-records-no-uid", "records the UID of a claim", "!(key in recorded)", "false"],
+    ["probe-orphans-a-retained-volume", "may not patch", "due.filter(mayGo)", "due"],
+    [
+      "probe-deletes-a-binding-claim",
+      "begins to bind during its round",
+      "if (!isBinding)",
+      "if (true)",
+    ],
+    [
+      "probe-hides-a-released-volume",
+      "binds as it goes",
+      "released.set(binding.volume, binding)",
+      "void binding",
+    ],
+    [
       "probe-deletes-objects-of-all-runs",
       "of another run",
       "id === undefined ? ofAllRuns : labelsOfRun(id)",
@@ -98,6 +138,30 @@ export const mutants = [
   ]),
   ...ofCleanUp("lease.ts", [
     [
+      "probe-outlives-its-lease",
+      "notices that if it wakes up",
+      'if (error.code === "notFound")',
+      "if (false)",
+    ],
+    [
+      "probe-outlives-a-take-over",
+      "during its removal",
+      "written.spec?.holderIdentity !== id",
+      "false",
+    ],
+    [
+      "probe-takes-a-renewed-lease",
+      "while the user is asked",
+      "now.spec.renewTime !== seen.spec?.renewTime",
+      "false",
+    ],
+    [
+      "probe-takes-a-changed-lease",
+      "just before its Lease is taken",
+      "{ resourceVersion: now.metadata.resourceVersion }",
+      "{}",
+    ],
+    [
       "probe-takes-a-living-run-for-dead",
       "while it renews its Lease",
       "return !hasEnded(last) && isRenewed(last);",
@@ -128,6 +192,12 @@ export const mutants = [
   ]),
   ...ofRun("plan.ts", [
     [
+      "probe-claims-a-retained-bucket",
+      "with the policy Retain is skipped",
+      'reclaimPolicy === "Retain"',
+      "false",
+    ],
+    [
       "probe-claims-beside-an-available-volume",
       "skipped and named",
       "if (free.length === 0)",
@@ -141,7 +211,10 @@ export const mutants = [
       'return "Ceph has not said how full it is";',
       "return undefined;",
     ],
-    ["probe-listens-beside-another-ceph", "leave its ports alone", "clusters?.length === 0 &&", ""],
+    ["probe-listens-beside-another-ceph", "leave its ports alone", "site.hasNoCeph &&", ""],
+  ]),
+  ...ofDoubts("judge-network.ts", [
+    ["probe-mounts-on-the-called-node", "neither node of a pair", "[...lost, ...silent]", "silent"],
   ]),
   ...ofRun("try-classes.ts", [
     [

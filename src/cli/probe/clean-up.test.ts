@@ -179,7 +179,8 @@ describe("the clean-up", () => {
       overtaken(kube, "delete", PersistentVolumeClaim, binding),
     );
 
-    expect(kept).toHaveLength(1);
+    expect(kept).toEqual([{ claim: claim.metadata.name, volume: "photos" }]);
+    expect(await kube.list(PersistentVolumeClaim)).toHaveLength(1);
   });
 
   test("leaves a volume with its claim's UID in the name that no driver has provisioned", async () => {

@@ -138,7 +138,10 @@ async function observeRun(kube: StoredReader, run: RunKey, known: Set<string>) {
     contents: allContents
       .filter(({ spec }) => refersToRun(run, spec.volumeSnapshotRef))
       .filter((content) => uids.some((uid) => isTakenFor(uid, content))),
-    records: allRecords.filter(({ spec }) => known.has(spec.claimRef?.["uid"] ?? "") && refersToRun(run, spec.claimRef ?? {})),
+    records: allRecords.filter(
+      ({ spec }) =>
+        known.has(spec.claimRef?.["uid"] ?? "") && refersToRun(run, spec.claimRef ?? {}),
+    ),
   };
 }
 

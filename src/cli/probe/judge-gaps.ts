@@ -22,16 +22,12 @@ export function policiesFor(
 }
 
 /** The requests about the cluster that have failed. */
-function requestMarks({ seen, snapshotClasses }: Plan): Mark[] {
-  // a request for classes that fails leaves their list empty
-  const mayLackClasses = seen.csi.classes.length === 0 || snapshotClasses.length === 0;
-  return seen.gaps.flatMap((gap): Mark[] => {
-    const mayHideClasses = mayLackClasses && gap.unchecked !== undefined;
-    if ("words" in gap && !mayHideClasses) return [];
+function requestMarks({ seen }: Plan): Mark[] {
+  return seen.gaps.map((gap): Mark => {
     const cause =
       "right" in gap ? `you may not ${gap.right.verb} ${gap.right.resource}` : gap.words;
     const why = gap.unchecked === undefined ? cause : `${gap.unchecked}: ${cause}`;
-    return [{ check: "claim", verdict: "unchecked", why }];
+    return { check: "claim", verdict: "unchecked", why };
   });
 }
 

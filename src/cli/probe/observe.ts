@@ -18,11 +18,12 @@ import {
   PersistentVolume,
   Pod,
   ServiceAccount,
+  StorageClass,
   type Stored,
 } from "../../kube/index.ts";
 import { parseJson } from "../../text.ts";
 import { reachCeph } from "../connect.ts";
-import { read } from "../status/look.ts";
+import { type Look, read } from "../status/look.ts";
 import { type Observed, observe } from "../status/observe.ts";
 import type { Address } from "./program.ts";
 import type { Tools } from "./tools.ts";
@@ -75,7 +76,9 @@ export interface Site {
 export async function observeSite(tools: Tools, namespace: string): Promise<Site> {
   const { kube } = tools;
   const seen = await observe({ ...tools, namespace });
-  const look = { ...tools, namespace, gaps: [...seen.gaps] };
+  // most requests of the status only explain problems, so their other failures hide no check
+  const look: Look = { ...tools, namespace, gaps: seen.gaps.filter((gap) => "right" in gap) };
+  if (seen.csi.classes.length === 0) await confirmNoClasses(look);
   const ofDaemons = { key: "app", operator: "In", values: [apps.mon, apps.osd] } as const;
   const [pods, volumes, snapshotClasses = [], policies = [], account, daemonSets = []] =
     await Promise.all([
@@ -98,6 +101,14 @@ export async function observeSite(tools: Tools, namespace: string): Promise<Site
     hasNoCeph: await hasNoCeph(tools),
     serviceAccount: account?.metadata.name,
   };
+}
+
+/** The status also has no StorageClasses if its request for them has failed. */
+async function confirmNoClasses(look: Look): Promise<void> {
+  const unchecked = "whether claims get their volumes";
+  const classes = await read(look, look.kube.list(StorageClass), unchecked);
+  if (classes !== undefined && classes.length > 0)
+    look.gaps.push({ words: "the first request for the StorageClasses has failed", unchecked });
 }
 
 /** `jackdaw status` falls back to one namespace, so its empty list proves nothing. */

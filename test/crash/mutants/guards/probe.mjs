@@ -69,7 +69,8 @@ export const mutants = [
     [
       "probe-takes-the-volume-of-any-uid",
       "with another name whose UID",
-      "refersToRun(run, spec?.claimRef)", "spec",
+      "refersToRun(run, spec?.claimRef)",
+      "spec",
     ],
     [
       "probe-takes-the-content-of-any-uid",

@@ -102,6 +102,18 @@ e2e-argo: image ## runs the charts under the real Argo CD, whose programs are in
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/long/under-argo-cd
 
+.PHONY: e2e-multus
+e2e-multus: image ## runs a cluster on networks of the real Multus, whose program is in the folder MULTUS=…, with the real CSI drivers from CSI_IMAGES=…
+	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
+	@test/cluster/kernel-node build
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/long/with-multus
+
+.PHONY: e2e-cosi
+e2e-cosi: image ## claims, uses and deletes a bucket with the real programs of COSI, whose manifests and images are in the folder COSI=…
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testPathPatterns=test/e2e/long/with-cosi
+
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence
 	@CHAOS_MINUTES=$(or $(MINUTES),30) CHAOS_SEED=$(or $(SEED),$$RANDOM) $(MAKE) --no-print-directory e2e-all T=long/chaos.test

@@ -65,13 +65,18 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/nfs.md": {
     "Start a server": "test/e2e/long/task-pages.test.ts",
     "Export a directory": "test/e2e/long/task-pages.test.ts",
+    "Mount it": "test/e2e/csi/volume-kinds.test.ts",
     "Use it without a mount": "test/e2e/long/task-pages.test.ts",
+    "Claim volumes over NFS": "test/e2e/csi/volume-kinds.test.ts",
     "Remove it": "test/e2e/long/task-pages.test.ts",
   },
   "docs/object-storage.md": {
     "Create a store": "test/e2e/long/task-pages.test.ts",
     "Connect an application": "test/e2e/long/task-pages.test.ts",
     "Delete a store": "test/e2e/long/task-pages.test.ts",
+    COSI: "test/e2e/long/with-cosi.test.ts",
+    "Claim a bucket through COSI": "test/e2e/long/with-cosi.test.ts",
+    "Delete a bucket of COSI": "test/e2e/long/with-cosi.test.ts",
   },
   "docs/buckets.md": {
     Claims: "test/e2e/long/task-pages.test.ts",

@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import { deployToolbox, toolbox } from "../support/ceph-cluster.ts";
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { KubeObject } from "../../../src/kube/index.ts";
+import { ceph, deployToolbox, toolbox } from "../support/ceph-cluster.ts";
 import {
   installOperator,
   smallClusterValues,
@@ -7,17 +8,20 @@ import {
   whenSmallClusterIsReady,
 } from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
+import { eventually } from "../support/eventually.ts";
 import { chart, helm } from "../support/helm.ts";
 import {
   type Guest,
   kernelNode,
   onEitherKernelNode,
   secondKernelNode,
+  specOnKernelNode,
 } from "../support/kernel-node.ts";
-import { applyObjects, execInPod, kubectl } from "../support/kubectl.ts";
+import { applyObjects, execInPod, getObject, kubectl } from "../support/kubectl.ts";
 import { Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
+const slowly = { seconds: 180, everyMs: 3000 };
 const inPod = (pod: string, script: string) => execInPod("default", pod, ["sh", "-ec", script]);
 
 let reader: Reader;
@@ -54,7 +58,7 @@ async function mount(name: string, claimName: string, node: Guest): Promise<void
   });
 }
 
-/** The RBD driver starts with the settings that the page would give it, and so never restarts. */
+/** The driver for NFS and the key service for RBD are set as the pages say. */
 async function installCluster(storage: object): Promise<void> {
   const values = await smallClusterValues(storage, { nodePlugin: onEitherKernelNode });
   await helm(
@@ -63,6 +67,7 @@ async function installCluster(storage: object): Promise<void> {
       "rook-ceph-cluster",
       chart("rook-ceph-cluster"),
       "--values=-",
+      "--set=csi.drivers.nfs.enabled=true",
       "--set=csi.drivers.rbd.spec.encryption.configMapName.name=rook-ceph-csi-kms-config",
     ],
     { input: JSON.stringify({ ...values, cephObjectStores: [] }) },
@@ -78,6 +83,8 @@ beforeAll(async () => {
   await installCluster(storage);
   await reader.edit("optional-classes/encrypted.yaml", "pool: images", "pool: ceph-blockpool");
   await reader.follow("docs/install.md", "Encrypted volumes");
+  // the CephNFS comes before the first OSD, and its pool must still get the size of cephConfig
+  await reader.do("kubectl apply -f manifests/examples/nfs.yaml");
   await whenSmallClusterIsReady();
   await deployToolbox();
 });
@@ -129,4 +136,50 @@ test("an encrypted RBD volume has no plain text in Ceph, and opens on another no
      head -c 4 /tmp/image; echo; grep -c confidential /tmp/image || true`,
   ]);
   expect(stored).toBe("LUKS\n0\n");
+});
+
+test("a Pod mounts an export that was created by hand", async () => {
+  const placeholders = { myfs: "ceph-filesystem", "\nspec:\n": specOnKernelNode };
+
+  await reader.follow("docs/nfs.md", "Export a directory", placeholders);
+
+  expect(await reader.follow("docs/nfs.md", "Mount it", placeholders)).toContain("hello from Ceph");
+});
+
+describe("the driver for NFS", () => {
+  const exports = async () =>
+    (await ceph<string[]>("nfs", "export", "ls", "my-nfs")).filter((path) => path !== "/share");
+
+  test("gives a volume that two kernels mount", async () => {
+    await reader.edit("optional-classes/nfs.yaml", "fsName: myfs", "fsName: ceph-filesystem");
+    await reader.follow("docs/nfs.md", "Claim volumes over NFS");
+    await claim("exported", "rook-nfs", "ReadWriteMany");
+    await Promise.all([
+      mount("sender", "exported", kernelNode),
+      mount("receiver", "exported", secondKernelNode),
+    ]);
+
+    await inPod("sender", "echo over NFS >/data/file");
+
+    expect(await inPod("receiver", "cat /data/file")).toBe("over NFS\n");
+    expect(await inPod("receiver", "cat /proc/mounts")).toMatch(/ \/data nfs4 /);
+    expect(await exports()).toHaveLength(1);
+  });
+
+  test("removes the export with its claim", async () => {
+    const { spec } = await getObject<KubeObject & { spec: { volumeName: string } }>(
+      "default",
+      "pvc",
+      "exported",
+    );
+
+    await kubectl(["delete", "pod/sender", "pod/receiver", "pvc/exported"]);
+
+    await eventually(
+      "the volume is gone",
+      async () => expect(await kubectl(["get", "pv", "-o", "name"])).not.toContain(spec.volumeName),
+      slowly,
+    );
+    expect(await exports()).toEqual([]);
+  });
 });

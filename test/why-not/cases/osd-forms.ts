@@ -102,6 +102,6 @@ export const osdFormCases: readonly WhyNotCase[] = [
       annotate(world, { "osd.rook.io/replace": "yes-really-replace-osd-1" });
       return () => annotate(world, {});
     },
-    values: { osd: "osd.1", count: "1", size: "0.0" },
+    values: { osd: "osd.1", count: "1" },
   },
 ];

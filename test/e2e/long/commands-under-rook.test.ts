@@ -107,6 +107,7 @@ describe("the single program under Rook's operator", () => {
     expect(await asUser("jackdaw check --operator rook")).toMatch(
       /^ok +Rook [^]*\n0 failed, \d+ warnings?(, 1 unknown)?\nexit=0\n$/,
     );
+    expect(await asUser("jackdaw capacity")).toMatch(/images[^]*estimates[^]*exit=0\n$/);
     expect(await asUser("jackdaw volumes -o wide")).toContain("csi-vol-0000");
     expect(await asUser("kubectl auth can-i patch deployments -n rook-ceph")).toBe("no\nexit=1\n");
   });
@@ -130,7 +131,9 @@ describe("the single program under Rook's operator", () => {
       const { unused } = JSON.parse(await reader.do("jackdaw disks --node node1 -o json")) as {
         unused: { device: string }[];
       };
-      return unused.filter(({ device }) => device.startsWith("loop"));
+      // the node also sees the machine's other loop devices
+      const ownDisks = [basename(empty), basename(formatted)];
+      return unused.filter(({ device }) => ownDisks.includes(device));
     };
     const expected = [
       {

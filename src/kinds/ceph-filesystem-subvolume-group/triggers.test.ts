@@ -97,6 +97,17 @@ test("a group ceases to be Ready with its file system, and returns with it", asy
   expect(whyNotReady(world)).toBeUndefined();
 });
 
+test("a group ceases to be Ready when the MDSs of a vanished CephFilesystem end", async () => {
+  const world = await startAtRest();
+  removeObject(world, CephFilesystem, "myfs");
+  await world.clock.advance(1000);
+
+  editObject(world, CephFilesystem, "myfs", (each) => withMetadata(each, { finalizers: [] }));
+  await world.clock.advance(2 * minute);
+
+  expect(whyNotReady(world)).toMatch(/no MDS serves it/);
+});
+
 test("the ClientProfile of a group follows an annotated Secret at once", async () => {
   const world = await startAtRest();
   const annotations = { "csi.rook.io/CephFSProvisionerSecret": "true" };

@@ -50,9 +50,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [e2e-all, chaos, e2e-csi, e2e KUBERNETES=1.30, e2e KUBERNETES=1.37]
+        target: [e2e-all, chaos, e2e-csi]
         ceph: [""]
         include:
+          - { target: e2e, options: KUBERNETES=1.30 }
+          - { target: e2e, options: KUBERNETES=1.37 }
           - { target: e2e, ceph: v19.2.6 }
           - { target: e2e, ceph: v20.2.5 }
           - { target: e2e, ceph: v21.2.0 }
@@ -75,7 +77,7 @@ jobs:
         with:
           init-shell: none
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        if: matrix.target == 'e2e KUBERNETES=1.37'
+        if: matrix.options == 'KUBERNETES=1.37'
         with:
           go-version-file: test/cluster/kube/go.mod
           cache-dependency-path: test/cluster/kube/go.sum
@@ -91,7 +93,10 @@ jobs:
           image=quay.io/ceph/ceph:${{ matrix.ceph }}
           skopeo copy "docker://$image" "docker-archive:/var/tmp/ceph.tar:$image"
           echo CEPH_IMAGE=/var/tmp/ceph.tar >>"$GITHUB_ENV"
-      - run: make ${{ matrix.target }}
+      - run: make ${{ matrix.target }} ${{ matrix.options }}
+      - name: run the long tests that depend on the output of Kubernetes and Ceph
+        if: matrix.target == 'e2e'
+        run: make e2e-all T="long/plugin long/why-not e2e/rights" ${{ matrix.options }}
   audit:
     runs-on: ubuntu-latest
     timeout-minutes: 10

@@ -147,7 +147,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Install: "test/e2e/embedded.test.ts",
   },
   "docs/reference/settings.md": {
-    "Settings in a ConfigMap": "test/e2e/plugin.test.ts",
+    "Settings in a ConfigMap": "test/e2e/long/plugin.test.ts",
   },
   "docs/reference/rights.md": {
     "Rights of the operator": "test/e2e/long/documented-commands.test.ts",

@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
-import type { CephBlockPoolRadosNamespace } from "../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
-import type { CephFilesystem } from "../../src/api/ceph-filesystem/ceph-filesystem.ts";
-import type { ConfigMap, Deployment, Pod, Secret } from "../../src/kube/kinds.ts";
+import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPoolRadosNamespace } from "../../../src/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { CephFilesystem } from "../../../src/api/ceph-filesystem/ceph-filesystem.ts";
+import type { ConfigMap, Deployment, Pod, Secret } from "../../../src/kube/kinds.ts";
 import {
   type CephStatus,
   ceph,
@@ -14,13 +14,13 @@ import {
   readCephCluster,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually, rest } from "./support/eventually.ts";
-import { applyObjects, applyText, getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { plugin } from "./support/plugin.ts";
-import { Reader } from "./support/reader.ts";
-import { testCluster, top } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually, rest } from "../support/eventually.ts";
+import { applyObjects, applyText, getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { plugin } from "../support/plugin.ts";
+import { Reader } from "../support/reader.ts";
+import { testCluster, top } from "../support/test-cluster.ts";
 
 const apiVersion = "ceph.rook.io/v1";
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };

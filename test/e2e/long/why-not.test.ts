@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
-import type { CephClient } from "../../src/api/ceph-client/ceph-client.ts";
-import type { KubeObject } from "../../src/kube/object.ts";
-import type { Condition } from "../../src/runtime/pass/conditions.ts";
-import { find, whyNotRows } from "../why-not/table.ts";
+import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephClient } from "../../../src/api/ceph-client/ceph-client.ts";
+import type { KubeObject } from "../../../src/kube/object.ts";
+import type { Condition } from "../../../src/runtime/pass/conditions.ts";
+import { find, whyNotRows } from "../../why-not/table.ts";
 import {
   cephCluster,
   clusterName,
   deployToolbox,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, applyText, execInPod, getObject, kubectl } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, applyText, execInPod, getObject, kubectl } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 const apiVersion = "ceph.rook.io/v1";
 const cluster = `cephcluster/${clusterName}`;

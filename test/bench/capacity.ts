@@ -5,9 +5,9 @@ import { decideCapacity } from "../../src/cli/commands/capacity/decide.ts";
 import { formatCapacity } from "../../src/cli/commands/capacity/explain.ts";
 import { plainScreen } from "../../src/cli/frame/terminal.ts";
 import { type PoolSample, spaceFacts, stepsOf } from "../support/space-facts.ts";
+import { printGrowth } from "./growth.ts";
 
 const sizes = [625, 1250, 2500, 5000];
-const runs = 5;
 const osdsOfHost = 10;
 
 /** Rules by host, by zone, by OSD and with two steps, for each of two classes. */
@@ -27,8 +27,8 @@ const pools = ["ssd", "hdd"].flatMap((deviceClass): PoolSample[] => {
   }));
 });
 
-/** Returns what runs the command once, and gives its CPU time in milliseconds. */
-function commandFor(osds: number): () => number {
+/** Returns what runs the command once. */
+function commandFor(osds: number): () => void {
   const disks = Array.from({ length: osds }, (_, id) => {
     const host = Math.floor(id / osdsOfHost);
     const size = 4000 * (1 + (id % 3));
@@ -39,23 +39,10 @@ function commandFor(osds: number): () => number {
   const { dataChunks, ...answers } = spaceFacts(disks, pools);
   const text = JSON.stringify(answers);
   return () => {
-    const before = process.cpuUsage();
     const facts = { ...(JSON.parse(text) as typeof answers), dataChunks };
     const world = { facts, filesystems: [], volumes: [], portableNodes: new Map() };
     formatCapacity(decideCapacity(world, []), plainScreen);
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1000;
   };
 }
 
-// a user's command runs once, before V8 has optimized anything
-const largest = sizes.at(-1) ?? 0;
-console.log(`first run with ${largest} OSDs: ${Math.round(commandFor(largest)())} ms of CPU time`);
-let former: number | undefined;
-for (const osds of sizes) {
-  const times = Array.from({ length: runs }, commandFor(osds)).sort((a, b) => a - b);
-  const median = times[Math.floor(runs / 2)] ?? 0;
-  const growth = former === undefined ? "" : `, ${(median / former).toFixed(1)} times that of half`;
-  console.log(`${osds} OSDs: ${Math.round(median)} ms${growth}`);
-  former = median;
-}
+await printGrowth("OSDs", sizes, commandFor);

@@ -159,6 +159,18 @@ e2e-csi: image single ## runs the tests of test/e2e/csi, the quick start and mou
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
+.PHONY: e2e-nodes
+e2e-nodes: image single ## runs the tests of test/e2e/nodes: Linux 6.12, enforced NetworkPolicies, the real exporter and alerts, with the folders CSI_IMAGES=…, KUBE_ROUTER=…, CEPH_EXPORTER=… and PROMETHEUS_OPERATOR=…
+	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
+	@test/cluster/kernel-node build
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/nodes/$(T)
+
+.PHONY: e2e-flux
+e2e-flux: image ## runs the charts under the real controllers of Flux from the folder FLUX=…, and moves from the Rook in ROOK=… and back
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns='test/e2e/long/under-flux.*$(T)'
+
 .PHONY: e2e-rook
 e2e-rook: image single ## runs the single program and recoveries under the real operator of Rook, whose manifests and image are in the folder ROOK=…; T=commands runs one file
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \

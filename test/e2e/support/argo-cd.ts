@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { cp, mkdir, mkdtemp, open, readFile, rm, symlink } from "node:fs/promises";
@@ -10,7 +10,6 @@ import { mergePatch } from "../../../src/simkube/api/merge-patch.ts";
 import { gitOpsExamples } from "../../charts/git-ops-examples.ts";
 import { eventually } from "./eventually.ts";
 import { type ChartName, helmPrograms } from "./helm.ts";
-import { freePort } from "./helm-bench.ts";
 import { run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
@@ -270,12 +269,15 @@ export class ArgoCd {
   }
 
   private async startPrograms(): Promise<void> {
-    const redis = await freePort();
-    const repoServer = await freePort();
+    const redis = 6379;
+    const repoServer = 8081;
     await mkdir(logs, { recursive: true });
+    const enterNetwork = await this.startNetwork();
+    const start = (program: string, name: string, args: readonly string[]) =>
+      this.spawn("nsenter", name, [enterNetwork, join(programs, program), ...args]);
     await symlink(helmPrograms[4], join(this.folder, "helm"));
     const cache = `--redis=127.0.0.1:${redis}`;
-    await this.spawn("redis-server", "redis-server", [
+    await start("redis-server", "redis-server", [
       "--bind",
       "127.0.0.1",
       "--port",
@@ -283,14 +285,14 @@ export class ArgoCd {
       "--save",
       "",
     ]);
-    await this.spawn("argocd", "argocd-repo-server", [
+    await start("argocd", "argocd-repo-server", [
       cache,
       "--address=127.0.0.1",
       `--port=${repoServer}`,
       "--metrics-address=127.0.0.1",
       "--metrics-port=0",
     ]);
-    await this.spawn("argocd", "argocd-application-controller", [
+    await start("argocd", "argocd-application-controller", [
       cache,
       `--repo-server=127.0.0.1:${repoServer}`,
       `--namespace=${home}`,
@@ -303,7 +305,28 @@ export class ArgoCd {
     ]);
   }
 
-  private async spawn(program: string, name: string, args: readonly string[]): Promise<void> {
+  /**
+   * The controller serves its metrics on all interfaces, and no option changes that. So the programs
+   * get a network with only a loopback interface and a way to the API server. Gives the option with
+   * which nsenter enters it.
+   */
+  private async startNetwork(): Promise<string> {
+    const server = await this.kubectl(["config", "view", "-o=jsonpath={..server}"]);
+    const { host, port } = new URL(server);
+    await this.spawn("socat", "api-outside", ["UNIX-LISTEN:api.sock,fork", `TCP:${host}`]);
+    const inside = `ip link set lo up && exec socat TCP-LISTEN:${port},bind=127.0.0.1,fork UNIX-CONNECT:api.sock`;
+    const { pid } = await this.spawn("unshare", "api-inside", ["--net", "sh", "-c", inside]);
+    await eventually("Argo CD has its network", async () =>
+      expect(await readFile(`/proc/${pid}/comm`, "utf8")).toBe("socat\n"),
+    );
+    return `--net=/proc/${pid}/ns/net`;
+  }
+
+  private async spawn(
+    program: string,
+    name: string,
+    args: readonly string[],
+  ): Promise<ChildProcess> {
     const env = {
       PATH: [this.folder, programs, process.env["PATH"]].join(delimiter),
       HOME: this.folder,
@@ -317,7 +340,7 @@ export class ArgoCd {
       ARGOCD_EXEC_TIMEOUT: "5m",
     };
     const log = await open(logOf(name), "w");
-    const child = spawn(join(programs, program), args, {
+    const child = spawn(program, args, {
       cwd: this.folder,
       env,
       stdio: ["ignore", log.fd, log.fd],
@@ -328,6 +351,7 @@ export class ArgoCd {
       return exit;
     });
     await log.close();
+    return child;
   }
 }
 

@@ -8,6 +8,7 @@ import { type CephMoment, type CephObserver, isClean, observeCeph } from "./ceph
 import { activeMds, daemonCounts, daemonPods, podOf } from "./daemon-pods.ts";
 import type { Figures } from "./figures.ts";
 import { clusterLog, stamped, writeJournal } from "./journal.ts";
+import { medianOf, percentileOf } from "./runs.ts";
 
 /**
  * A write that was acknowledged at `ended`. Its first attempt began at `began`; `errors` are those
@@ -74,6 +75,36 @@ export async function throughput(): Promise<Figures> {
 }
 
 /**
+ * How long the writes of steady clients take in two minutes without a disturbance. Nothing observes
+ * Ceph meanwhile, because the mons write each question to their disks.
+ */
+export async function undisturbedWrites(): Promise<Figures> {
+  const writers = await startWriters(await cephClient());
+  const figures: Record<string, number> = {};
+  try {
+    const from = await allHaveWritten(writers);
+    await rest(120_000);
+    await allHaveWritten(writers);
+    for (const [name, { lines }] of writers) {
+      const writes = lines().filter(({ began }) => began > from);
+      const milliseconds = writes.map(({ began, ended }) => ended - began);
+      const slowest = percentileOf(milliseconds, 99);
+      figures[`no disturbance: median write of ${name}, ms`] = medianOf(milliseconds);
+      figures[`no disturbance: 99th percentile of ${name}, ms`] = slowest;
+      // a rhythm in their times points to a cause, such as the probes of Pods
+      const slowWrites = writes.filter(({ began, ended }) => ended - began >= slowest);
+      await writeJournal(
+        `no disturbance: the slowest writes of ${name}`,
+        slowWrites.map((write) => describe(name, write)),
+      );
+    }
+    return figures;
+  } finally {
+    for (const each of writers.values()) each.stop();
+  }
+}
+
+/**
  * What steady clients of RBD, CephFS and S3 feel of each disturbance, until the cluster is whole
  * again.
  */
@@ -118,7 +149,7 @@ const secondsOf = ({ began, ended }: Write) => (ended - began) / 1000;
 /** With the time of day, by which the cause can be found in Ceph's log. */
 const describe = (client: string, write: Write) =>
   [
-    `${client} waited ${secondsOf(write).toFixed(1)} s from ${new Date(write.began).toISOString().slice(11)}`,
+    `${client} waited ${secondsOf(write).toFixed(2)} s from ${new Date(write.began).toISOString().slice(11)}`,
     ...new Set(write.errors),
   ].join("; ");
 

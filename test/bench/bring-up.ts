@@ -142,13 +142,16 @@ export async function atRest(): Promise<Figures> {
   };
 }
 
-/** The operator's memory after all that the run has asked of it. */
+/** The operator's memory after all that the run has asked of it, and again when it has rested. */
 export async function atTheEnd(): Promise<Figures> {
   const usage = await usageOf(await operator.pod());
-  return {
-    "after the last disturbance: working set, MB": await usualWorkingSet(usage),
-    "after the last disturbance: cached files in it, MB": usage.activeFilesMb(),
-  };
+  const memory = async (when: string) => ({
+    [`${when}: working set, MB`]: await usualWorkingSet(usage),
+    [`${when}: cached files in it, MB`]: usage.activeFilesMb(),
+  });
+  const atOnce = await memory("after the last disturbance");
+  await rest(180_000);
+  return { ...atOnce, ...(await memory("three minutes later")) };
 }
 
 /** The median of ten seconds, because a single sample may include a program that runs briefly. */

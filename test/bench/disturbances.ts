@@ -97,7 +97,6 @@ async function isMgrAClient(client: CephClient): Promise<boolean> {
  * also has the active mgr, an RGW, a mon and an OSD.
  */
 export const disturbances: Readonly<Record<string, Disturbance>> = {
-  "no disturbance": { disturb: () => rest(30_000) },
   update,
   "killed OSD": { disturb: async () => kill(await podOf("osd")) },
   "killed leader of the mons": {

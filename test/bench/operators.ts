@@ -12,7 +12,7 @@ import {
   operatorIn,
 } from "../e2e/support/other-operator.ts";
 import { testCluster, top } from "../e2e/support/test-cluster.ts";
-import { addServices, pauses, throughput } from "./applications.ts";
+import { addServices, pauses, throughput, undisturbedWrites } from "./applications.ts";
 import { atRest, atTheEnd, bringUp, restart } from "./bring-up.ts";
 import {
   type CephConfig,
@@ -36,9 +36,10 @@ const jackdaw: OtherOperator = {
 
 /** What follows the bring-up, for each value of ONLY. */
 const scenes = new Map<string, readonly (() => Promise<Figures>)[]>([
-  ["", [restart, addServices, atRest, () => pauses(disturbances), atTheEnd]],
+  ["", [restart, addServices, atRest, undisturbedWrites, () => pauses(disturbances), atTheEnd]],
   ["bring-up", []],
   ["rest", [restart, addServices, atRest]],
+  ["writes", [addServices, undisturbedWrites]],
   ["roll-out", [addServices, () => pauses({ update })]],
   ["drain", [addServices, () => pauses({ drain })]],
   ["power", [addServices, () => pauses(powerLosses)]],
@@ -96,7 +97,9 @@ const runs = new Map(contenders.map(({ name }): [string, Figures[]] => [name, []
 if (runs.size < contenders.length)
   refuse("the folders in OTHERS name the columns; give them different names, and none Jackdaw");
 for (let run = 1, wanted = runsAsked(); run <= wanted; run++) {
-  for (const contender of contenders) {
+  // the machine's speed drifts, so each run begins with another operator
+  const first = (run - 1) % contenders.length;
+  for (const contender of [...contenders.slice(first), ...contenders.slice(0, first)]) {
     await testCluster.up(3);
     await install(contender);
     await writeJournal(`${contender.name}, run ${run}`, [stamped("the operator runs")]);

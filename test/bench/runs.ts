@@ -17,3 +17,9 @@ export function medianOf(values: readonly number[]): number {
     ((sorted[Math.floor(middle)] ?? Number.NaN) + (sorted[Math.ceil(middle)] ?? Number.NaN)) / 2
   );
 }
+
+/** Returns the smallest value that `percent` of the values do not exceed, or NaN for an empty list. */
+export function percentileOf(values: readonly number[], percent: number): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  return sorted[Math.ceil((sorted.length * percent) / 100) - 1] ?? Number.NaN;
+}

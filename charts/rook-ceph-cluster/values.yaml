@@ -1,4 +1,4 @@
-# Values of Rook's chart rook-ceph-cluster, with the defaults of Rook 1.20, and `csi` and `deletionProtection`.
+# Values of Rook's chart rook-ceph-cluster, with the defaults of Rook 1.20, and `csi`, `deletionProtection` and `keepStorage`.
 
 # Namespace of the operator. The names of the CSI drivers begin with it.
 operatorNamespace: rook-ceph
@@ -9,6 +9,9 @@ configOverride:
 # Kubernetes refuses to delete the namespace and the CRDs while the CephCluster exists. See docs/disasters.md.
 # Argo CD then prunes no pool, file system, object store or StorageClass.
 deletionProtection: false
+# An upgrade, rollback or uninstallation by Helm or Flux deletes neither the CephCluster nor a pool, file system, object store or class.
+# What you take out of the values then stays until you delete it. Helm's --cleanup-on-fail still deletes what a failed upgrade has created.
+keepStorage: false
 
 # A Pod with Ceph's command-line tools.
 toolbox:

@@ -131,6 +131,19 @@ describe("the objects of the chart rook-ceph-cluster", () => {
     });
   });
 
+  test.each([
+    ["keepStorage", ["keep"]],
+    ["deletionProtection", [undefined]],
+  ])("have with %s Helm's policy %j, if they describe storage", async (value, expected) => {
+    const values = join(top, "test/charts/all-values/rook-ceph-cluster.yaml");
+    const objects = await renderChart("rook-ceph-cluster", "-f", values, `--set=${value}=true`);
+
+    const policies = objects
+      .filter(({ kind }) => /^Ceph|Class$|^ConfigMap$/.test(kind))
+      .map(({ metadata }) => metadata.annotations?.["helm.sh/resource-policy"]);
+    expect([...new Set(policies)]).toEqual(expected);
+  });
+
   test("lack no kind in `helm template`, also with the kinds that Argo CD knows before its first sync", async () => {
     const kindsOf = async (...[name, ...args]: Parameters<typeof renderChart>) =>
       (await renderChart(name, ...args))
@@ -253,6 +266,25 @@ describe("the operator of the chart rook-ceph", () => {
     const { data } = objects["ConfigMap rook-ceph-operator-config"] as ConfigMap;
 
     expect(data?.["JACKDAW_SERVE_METRICS"]).toBe(expected);
+  });
+
+  test.each([
+    { repository: "ghcr.io/rook/ceph" },
+    { repository: "rook/ceph", tag: "master" },
+    { repository: "mirror.example.com/rook/ceph", tag: "v1.20.6@sha256:12" },
+  ])("cannot be Rook's, as with the image %j", async (image) => {
+    await expect(containerWith({ image })).rejects.toThrow(
+      `image.repository is ${image.repository}, which is Rook's operator`,
+    );
+  });
+
+  test.each([
+    ["in a user's registry", "example.com/rook/ceph", false],
+    ["while it is stopped", "ghcr.io/rook/ceph", true],
+  ])("may have an image with Rook's name %s", async (_when, repository, scaleDownOperator) => {
+    const container = await containerWith({ image: { repository }, scaleDownOperator });
+
+    expect(container?.image).toBe(`${repository}:dev`);
   });
 
   test("listens on healthPort, which must be a port", async () => {

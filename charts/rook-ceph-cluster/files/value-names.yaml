@@ -2,6 +2,7 @@ operatorNamespace: {}
 clusterName: {}
 configOverride: {}
 deletionProtection: {}
+keepStorage: {}
 toolbox:
   enabled: {}
   repository: {}

@@ -19,9 +19,18 @@
 {{ (first .).Values.csiDriverNamePrefix | default (include "cluster.operatorNamespace" (first .)) }}.{{ last . }}.csi.ceph.com
 {{- end }}
 
-{{- /* The annotation against pruning, if the values ask for it. The same option in an Application would not do: a single sync can replace those. */}}
-{{- define "cluster.noPruning" }}
+{{- /* The annotation against Helm's deletions, if the values ask for it. */}}
+{{- define "cluster.keptByHelm" }}
+{{- if .Values.keepStorage }}helm.sh/resource-policy: keep{{ end }}
+{{- end }}
+
+{{- /*
+The annotations against Argo CD's pruning and Helm's deletions, as far as the values ask for them. Argo CD's option would not do in an
+Application: a single sync can replace those.
+*/}}
+{{- define "cluster.protection" }}
 {{- if .Values.deletionProtection }}argocd.argoproj.io/sync-options: Prune=false{{ end }}
+{{ include "cluster.keptByHelm" . }}
 {{- end }}
 
 {{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`. */}}
@@ -32,9 +41,9 @@ kind: {{ .kind }}
 metadata:
   name: {{ .name | quote }}
   namespace: {{ .root.Release.Namespace | quote }}
-  {{- with include "cluster.noPruning" .root }}
+  {{- with include "cluster.protection" .root | fromYaml }}
   annotations:
-    {{ . }}
+    {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   {{- .spec | default dict | toYaml | nindent 2 }}

@@ -32,7 +32,8 @@
 {{- end }}
 {{- end }}
 {{- $metadata := deepCopy (.Values.cephClusterMetadata | default dict) }}
-{{- if $connections.requireMsgr2 }}{{ $_ := set $metadata "annotations" (set ($metadata.annotations | default dict) $mark $source) }}{{ end }}
+{{- $_ := set $metadata "annotations" (merge dict $metadata.annotations (include "cluster.keptByHelm" . | fromYaml)) }}
+{{- if $connections.requireMsgr2 }}{{ $_ := set $metadata.annotations $mark $source }}{{ end }}
 apiVersion: ceph.rook.io/v1
 kind: CephCluster
 metadata:

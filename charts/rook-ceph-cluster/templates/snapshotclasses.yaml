@@ -17,7 +17,7 @@ apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:
   name: {{ $class.name | quote }}
-  {{- include "cluster.marks" (dict "labels" $class.labels "annotations" (merge dict $class.annotations $default)) | trim | nindent 2 }}
+  {{- include "cluster.marks" (dict "labels" $class.labels "annotations" (merge dict $class.annotations $default (include "cluster.keptByHelm" $ | fromYaml))) | trim | nindent 2 }}
 driver: {{ include "cluster.driver" (list $ $driver) | quote }}
 parameters:
   {{- toYaml $parameters | nindent 2 }}

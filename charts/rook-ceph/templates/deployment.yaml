@@ -12,7 +12,13 @@
 {{- $env = append $env (dict "name" "JACKDAW_HEALTH_PORT" "value" (toString $port)) }}
 {{- $_ := set (first $container.ports) "containerPort" $port }}
 {{- $container = set $container "env" (concat $container.env $env) }}
-{{- $container = set $container "image" (include "common.image" (list .Values.image .defaults.image)) }}
+{{- $image := include "common.image" (list .Values.image .defaults.image) }}
+{{- /* A user's own registry may have Jackdaw under Rook's name, so there only a tag of Rook's releases counts. */}}
+{{- $isRooks := or (regexMatch `^((docker|ghcr|quay)\.io/)?rook/ceph[:@]` $image) (regexMatch `/rook/ceph:v1\.\d+\.\d+(@|$)` $image) }}
+{{- if and $isRooks (not .Values.scaleDownOperator) }}
+{{- fail (printf "image.repository is %s, which is Rook's operator, but this chart runs only Jackdaw. Set image.repository and image.tag to Jackdaw's image. To go back to Rook, use Rook's chart: see docs/moving-from-rook.md." .Values.image.repository) }}
+{{- end }}
+{{- $container = set $container "image" $image }}
 {{- $container = set $container "imagePullPolicy" (.Values.image.pullPolicy | default $container.imagePullPolicy) }}
 {{- $container = set $container "resources" .Values.resources }}
 

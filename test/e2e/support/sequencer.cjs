@@ -24,6 +24,7 @@ const alone = [
   "capacity-crush-alone",
   "ceph-alone",
   "chart-check",
+  "chart-keeps-storage",
   "chart-leases",
   "chart-newer-rook",
   "chart-small",

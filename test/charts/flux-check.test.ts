@@ -6,8 +6,10 @@ import { keyOf } from "../support/store-objects.ts";
 import { createTestWorld } from "../support/test-world.ts";
 import { gitOpsExamples } from "./git-ops-examples.ts";
 
-test("the check for Flux in docs/charts.md tolerates one dead disk of three, but not two, nor a cluster that serves nothing yet", async () => {
-  const [check] = gitOpsExamples().flatMap(({ object }) => object.spec.healthCheckExprs ?? []);
+const [check] = gitOpsExamples().flatMap(({ object }) => object.spec.healthCheckExprs ?? []);
+
+/** A new cluster on three nodes. `after` gives the reason of Ready and the result of the check. */
+async function checkedWorld() {
   const world = await createTestWorld({
     devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
   });
@@ -19,6 +21,26 @@ test("the check for Flux in docs/charts.md tolerates one dead disk of three, but
     const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready");
     return `${ready?.reason} ${evaluate(check?.current ?? "", { ...cluster })}`;
   };
+  return { world, after };
+}
+
+test("the check for Flux in docs/charts.md tolerates one dead node of three, but not two", async () => {
+  const { world, after } = await checkedWorld();
+  const annotations = { "sim.jackdaw.dev/power": "off" };
+  const cutPower = (name: string) =>
+    world.kube.mergePatch(Node, { name }, { metadata: { annotations } });
+  await world.settle();
+
+  await cutPower("node3");
+  expect(await after(120)).toBe("StartingMons true");
+  expect(await after(3600)).toBe("MonFailoverBlocked true");
+
+  await cutPower("node2");
+  expect(await after(120)).toMatch(/ false$/);
+});
+
+test("the check for Flux in docs/charts.md tolerates one dead disk of three, but not two, nor a cluster that serves nothing yet", async () => {
+  const { world, after } = await checkedWorld();
   const pullDisk = (name: string) =>
     world.kube.mergePatch(Node, { name }, { metadata: { annotations: { [disksAnnotation]: "" } } });
 

@@ -11,15 +11,26 @@ interface Example extends KubeObject {
 }
 
 /**
+ * The documents in the `yaml` blocks between a heading of a page and the next heading. Throws if
+ * there are none: the heading may have changed.
+ */
+export function documentsOf<T = object>(page: string, heading: string): T[] {
+  const sections = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8").split(/^##+ /m);
+  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
+  const documents = [...section.matchAll(/```yaml\n([^`]+)```/g)].flatMap(([, text = ""]) =>
+    parseAllDocuments(text).map((document) => document.toJS() as T),
+  );
+  if (documents.length === 0) throw new Error(`${page} has no YAML below "${heading}"`);
+  return documents;
+}
+
+/**
  * The objects of docs/charts.md in their order, with their values. Each HelmRelease and Application
  * is named after its chart.
  */
 export function gitOpsExamples(): { readonly object: Example; readonly values: object }[] {
-  const page = readFileSync(new URL("../../docs/charts.md", import.meta.url), "utf8");
-  return [...page.matchAll(/```yaml\n(apiVersion:[^`]+)```/g)]
-    .flatMap(([, text = ""]) =>
-      parseAllDocuments(text).map((document) => document.toJS() as Example),
-    )
+  return ["Flux", "Let applications wait for Ceph", "Argo CD"]
+    .flatMap((heading) => documentsOf<Example>("docs/charts.md", heading))
     .map((object) => ({
       object,
       values: object.spec.values ?? object.spec.source?.helm.valuesObject ?? {},

@@ -1,4 +1,4 @@
-import { type Kind, missingRight, type Stored } from "../kube/index.ts";
+import { isKubeError, type Kind, missingRight, type Stored } from "../kube/index.ts";
 import {
   addFinalizer,
   isOutOfTime,
@@ -17,6 +17,7 @@ import type { PassResult } from "./pass/pass-result.ts";
 import { withoutRight } from "./pass/without-right.ts";
 import { report } from "./status/report.ts";
 import { labelledNotToReconcile, tellNotReconciled } from "./status/tell-not-reconciled.ts";
+import { withdrawHealth } from "./status/unchecked-health.ts";
 
 /**
  * The reconciler of a kind, with the parts that all kinds share. It skips unmanaged objects, calls
@@ -34,17 +35,23 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         await kind.gone?.(deps, request);
         return {};
       }
+      const fail = async (error: unknown): Promise<never> => {
+        if (leavesUnchecked(error, signal)) await withdrawHealth(deps, kind.kind, request);
+        throw error;
+      };
       const whyNot =
-        (await whyLeftAlone(deps.kube, request.namespace)) ?? labelledNotToReconcile(object);
+        (await whyLeftAlone(deps.kube, request.namespace).catch(fail)) ??
+        labelledNotToReconcile(object);
       if (whyNot !== undefined) {
         await tellNotReconciled(deps, kind.kind, object, whyNot, kind.traits.messageFields);
         return {};
       }
       try {
-        const result = await work(kind, holdingOf(kind, deps, object, { request, signal })).catch(
-          (error: unknown) =>
+        const result = await work(kind, holdingOf(kind, deps, object, { request, signal }))
+          .catch((error: unknown) =>
             isOutOfTime(signal) ? outOfTime(object, error) : refusedTo(deps, object, error),
-        );
+          )
+          .catch(fail);
         if (result === "released") deps.log.debug("Released", { kind: kind.kind.kind, ...request });
         if (result === "released" || result === undefined) return {};
         await report(kind, deps, result.latest ?? object, result);
@@ -60,6 +67,16 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
       }
     },
   };
+}
+
+/**
+ * Whether the operator must withdraw the health after a pass with this error. A changed or replaced
+ * object gets its next pass at once, and an operator that stops may have lost its Lease.
+ */
+function leavesUnchecked(error: unknown, signal: AbortSignal): boolean {
+  const hasChanged = error instanceof ObjectGoneError || isKubeError(error, "conflict");
+  const isStopping = signal.aborted && !isOutOfTime(signal);
+  return !hasChanged && !isStopping;
 }
 
 /** Calls the kind, except for an object that only has finalizers of other controllers left. */

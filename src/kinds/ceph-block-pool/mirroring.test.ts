@@ -110,6 +110,19 @@ describe("the mirroring of a pool", () => {
     );
   });
 
+  test("has no health while an invalid spec keeps the operator from checking it", async () => {
+    const { setPool, get } = await poolScene();
+    const status = async () => (await get(CephBlockPool, "images"))?.status;
+    await setPool(on);
+    expect(await status()).toHaveProperty("mirroringStatus.summary.health");
+
+    const ready = await setPool(on, { erasureCoded: { dataChunks: 2, codingChunks: 1 } });
+
+    expect(ready?.reason).toBe("InvalidSpec");
+    expect(await status()).not.toHaveProperty("mirroringStatus");
+    expect(await status()).toHaveProperty("mirroringInfo.mode", "image");
+  });
+
   test("keeps schedules that the spec does not mention, and says so", async () => {
     const { setPool, get } = await poolScene();
     await setPool({ ...on, snapshotSchedules: [{ interval: "1h" }] });

@@ -34,7 +34,7 @@ export interface PassResult<Own extends string = never> {
   readonly outcomes: readonly StepOutcome<string>[];
   /**
    * The status fields that are specific to the kind; undefined if the pass stopped earlier, so that
-   * they stay unchanged.
+   * they stay unchanged, except that a health is removed.
    */
   readonly status?: object | undefined;
   /** Events that the operator writes after the status. */

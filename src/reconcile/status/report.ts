@@ -5,6 +5,7 @@ import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
 import { done } from "../pass/outcome.ts";
 import type { KindEvent, PassResult } from "../pass/pass-result.ts";
+import { withoutHealth } from "./unchecked-health.ts";
 import { cut, type Verdict, verdictOf } from "./verdict.ts";
 
 /** Reports the result of a pass: writes the status if it changed, and then the events. */
@@ -18,14 +19,14 @@ export async function report<T extends ManagedObject, Own extends string>(
   const unsupported = kind.withoutEffect(object);
   const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
   const verdict = verdictFor(kind, object, told);
-  // a pass that stopped early preserves the findings of an earlier one: they are reported again,
-  // but never used for decisions
+  // a pass that stopped early preserves the findings of an earlier one, except for the health: they
+  // are reported again, but never used for decisions
   const kept = Object.fromEntries(
     Object.entries(object.status ?? {}).filter(([field]) => keptFields.includes(field)),
   );
   const wanted = {
     ...kept,
-    ...(result.status ?? object.status),
+    ...(result.status ?? withoutHealth(object.status)),
     ...commonStatus(kind, object, told, { verdict, now: deps.clock.now() }),
     ...kind.traits.fieldsOf?.(verdict, result.deletion, object),
   };

@@ -4,6 +4,7 @@ import type { Kind, KubeObject } from "../../kube/index.ts";
 import { type Condition, patchStatus, setCondition } from "../../runtime/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { CommonEvent, CommonReason } from "./common-reasons.ts";
+import { withoutHealth } from "./unchecked-health.ts";
 
 const reason = "NotReconciled" satisfies CommonReason;
 
@@ -24,8 +25,8 @@ export function labelledNotToReconcile({
 
 /**
  * Reports once that an object is unmanaged, and `message` says why. The operator does not check it,
- * so `Ready` is Unknown. The rest of its status stays. `inStatus`: status fields that repeat the
- * message.
+ * so `Ready` is Unknown, and it has no health. The rest of its status stays. `inStatus`: status
+ * fields that repeat the message.
  */
 export async function tellNotReconciled<T extends Conditioned>(
   deps: Pick<OperatorDependencies, "kube" | "live" | "clock" | "events">,
@@ -44,7 +45,12 @@ export async function tellNotReconciled<T extends Conditioned>(
     now,
   );
   const fields = Object.fromEntries(inStatus.map((field) => [field, message]));
-  const wanted = { ...object.status, ...fields, conditions, observedGeneration: generation };
+  const wanted = {
+    ...withoutHealth(object.status),
+    ...fields,
+    conditions,
+    observedGeneration: generation,
+  };
   if (isDeepStrictEqual({ ...object.status }, wanted)) return;
   if (!(await patchStatus(deps, kind, object, wanted))) return;
   for (const each of eventReasons)

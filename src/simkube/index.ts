@@ -10,6 +10,7 @@ export { createFakeKube, type FakeKube, type FakeKubeOptions } from "./api/fake-
 export type { FakeWrite, Interception } from "./api/fake-writes.ts";
 export { type Inspection, inspectCustom } from "./api/inspect-custom.ts";
 export { type SimResource } from "./api/resources.ts";
+export { labelSelector } from "./api/selectors.ts";
 export type { SimObject } from "./api/sim-object.ts";
 export { fieldsOf } from "./api/sim-object.ts";
 export { stateWith } from "./api/state-with.ts";

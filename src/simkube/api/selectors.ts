@@ -5,10 +5,17 @@ import { fieldsOf, type SimObject } from "./sim-object.ts";
 /** Whether an object is selected. */
 export type Selector = (object: SimObject) => boolean;
 
-const everything: Selector = () => true;
+const everything = () => true;
 
-/** `app=web,tier in (a, b),!old` @throws KubeError `invalid` */
-export function labelSelector(text: string | undefined): Selector {
+/**
+ * Reads a selector as `kubectl -l` takes it. An empty one selects every object.
+ *
+ * @throws KubeError `invalid`
+ * @example labelSelector("app=web,!old")({ metadata: { labels: { app: "web" } } }) // true
+ */
+export function labelSelector(
+  text: string | undefined,
+): (object: { readonly metadata: Pick<SimObject["metadata"], "labels"> }) => boolean {
   if (text === undefined || text.trim() === "") return everything;
   const requirements = splitOutsideParentheses(text).map(requirement);
   return ({ metadata }) => requirements.every((matches) => matches(metadata.labels ?? {}));

@@ -15,7 +15,7 @@ import type { Release } from "./releases.ts";
 import { writtenOf } from "./repository.ts";
 import { defaultTagOf, ignoresCephImage } from "./rook-versions.ts";
 import { isUnknown } from "./unknown-values.ts";
-import { compose, type Place, Written } from "./written.ts";
+import { compose, merge, type Place, Written } from "./written.ts";
 
 /**
  * A node of value-types.json. The templates read only the listed fields of a `group`, and pass a
@@ -31,20 +31,6 @@ const valueTypes: ValueType = types;
 
 const typeOfField = ({ fields = {}, each }: ValueType, key: string) =>
   Object.hasOwn(fields, key) ? fields[key] : each;
-
-/**
- * As Helm merges values: maps field by field, while a list replaces the other, and null removes a
- * field.
- */
-function merge(below: Written, above: Written): Written {
-  if (above.value === undefined) return below;
-  if (!above.isMap) return above;
-  const fields = Object.entries(above.fields).map(([key, each]) => [
-    key,
-    each.value === null ? undefined : merge(below.at(key), each),
-  ]);
-  return compose({ ...below.fields, ...Object.fromEntries(fields) }, above.place);
-}
 
 /** The values that the user has written for a release, without the chart's defaults. */
 export function valuesOf({ layers, place }: Release): Written {

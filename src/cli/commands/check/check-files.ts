@@ -20,6 +20,7 @@ import {
   mistypedParameters,
   repetitionsIn,
 } from "./references.ts";
+import { checkRemediation } from "./remediation.ts";
 import { openRepository, type Unchecked, writtenOf } from "./repository.ts";
 import { cephOfOtherRook, rookChartFindings, unknownImage } from "./rook-chart.ts";
 import { type Unit, unitsOf } from "./units.ts";
@@ -114,7 +115,11 @@ export async function checkFiles(
     }));
   const unknownImages = operator === "rook" ? units.flatMap(unknownImage) : [];
   const drivers = checkDrivers(repository, units, operator);
-  const all = inOrder<FileFinding>([...ofFiles, ...findings, ...drivers.findings], files);
+  const flux = checkRemediation(repository, units, operator);
+  const all = inOrder<FileFinding>(
+    [...ofFiles, ...findings, ...drivers.findings, ...flux.findings],
+    files,
+  );
   const { open, hidden, stale } = applyAcceptances(all, files);
   return {
     files: files.length,
@@ -127,7 +132,15 @@ export async function checkFiles(
     staleAcceptances: stale,
     clusters: inOrder(clusters, files),
     unchecked: inOrder(
-      [...unopened, ...unreadOverrides, ...missing, ...gaps, ...unknownImages, ...drivers.gaps],
+      [
+        ...unopened,
+        ...unreadOverrides,
+        ...missing,
+        ...gaps,
+        ...unknownImages,
+        ...drivers.gaps,
+        ...flux.gaps,
+      ],
       files,
     ),
     hasRook:

@@ -10,6 +10,8 @@ export type FileWarningCode =
   | "ValuesNotRead"
   | "KeyRenderedTwice"
   | "OverrideUnderFlux"
+  | "FluxUndoesOnTimeout"
+  | "FluxUninstallsOnFailure"
   | "UnsupportedCeph"
   | "StorageNotInFiles"
   | "DriverNotInFiles"

@@ -6,6 +6,8 @@ import { compose, nest, partsOf, type Written } from "./written.ts";
 export interface Patch {
   /** The document as the user wrote it. */
   readonly source: Written;
+  /** Selects the objects to patch. If it is no map, the patch itself names its object. */
+  readonly target: Written;
   /** The fields that it sets, each time with the kind and the name of its target. */
   readonly objects: readonly Written[];
 }
@@ -17,11 +19,15 @@ export function patchesIn(repository: Repository): Patch[] {
     .filter(([path]) => /(^|\.)patches(StrategicMerge|Json6902)?$/.test(path));
   return lists
     .flatMap(([, list]) => list.items)
-    .flatMap((entry) => {
-      const given = entry.isMap ? (entry.children.get("path") ?? entry.at("patch")) : entry;
-      const sources = repository.beside(given) ?? writtenOf(parseField(given, true));
-      return sources.map((source) => ({ source, objects: objectsOf(source, entry.at("target")) }));
-    });
+    .flatMap((entry) => patchesOfEntry(entry, repository));
+}
+
+/** The patches that one entry of a list such as `patches` contains or names. */
+export function patchesOfEntry(entry: Written, repository: Repository): Patch[] {
+  const given = entry.isMap ? (entry.children.get("path") ?? entry.at("patch")) : entry;
+  const sources = repository.beside(given) ?? writtenOf(parseField(given, true));
+  const target = entry.at("target");
+  return sources.map((source) => ({ source, target, objects: objectsOf(source, target) }));
 }
 
 function objectsOf(source: Written, target: Written): Written[] {
@@ -39,13 +45,13 @@ function objectsOf(source: Written, target: Written): Written[] {
 
 function bodyOfOperation(operation: Written): Written[] {
   if (!["add", "replace"].includes(operation.at("op").text)) return [];
+  return [nest(keysOfOperation(operation), operation.at("value"))];
+}
+
+/** The keys that lead to the field which an operation of a JSON patch changes. */
+export function keysOfOperation(operation: Written): string[] {
   const keys = operation.at("path").text.split("/").slice(1);
-  return [
-    nest(
-      keys.map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")),
-      operation.at("value"),
-    ),
-  ];
+  return keys.map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
 /** Whether one of these patches sets a field whose path matches. */

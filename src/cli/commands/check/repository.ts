@@ -28,6 +28,10 @@ export interface Repository {
    * The same as `beside` for a path from the root of some Git repository, which may be this one.
    */
   readonly fromRoot: (path: string) => readonly Written[] | undefined;
+  /** The texts of all documents, also of those that do not concern Ceph. */
+  readonly texts: readonly DocumentText[];
+  /** Parses one of these texts, and only once; empty if it is no YAML. */
+  readonly parse: (text: DocumentText) => readonly Written[];
 }
 
 const aboutCharts = /rook-ceph-(?:cluster|operator)|charts\/rook-ceph\b|rook\/rook-ceph\b/;
@@ -42,7 +46,10 @@ const aboutDrivers =
  */
 export function openRepository(files: readonly ManifestFile[]): Repository {
   const kustomized = new Set(
-    files.filter(({ name }) => isKustomization(name)).flatMap(filesNamedIn),
+    files
+      .filter(({ name }) => isKustomization(name))
+      .flatMap(pathsNamedIn)
+      .filter((path) => /\.ya?ml$/.test(path)),
   );
   const documentsOf = ({ name, text }: ManifestFile): DocumentText[] => {
     // Flux builds every folder with Kustomize. A kustomization also names files of values, but
@@ -73,6 +80,8 @@ export function openRepository(files: readonly ManifestFile[]): Repository {
   return {
     documents,
     others,
+    texts: [...texts.values()].flatMap(({ parts }) => parts),
+    parse: (text) => writtenOf(read(text)),
     beside: (reference, path = reference.text) =>
       contentOf(resolve(dirname(reference.place.file), path)),
     confAt: ({ text, place }) => texts.get(resolve(place.file))?.file.confTexts?.get(text),
@@ -90,11 +99,13 @@ export function openRepository(files: readonly ManifestFile[]): Repository {
 export const writtenOf = (documents: readonly Parsed[]): Written[] =>
   documents.flatMap((each) => ("written" in each ? [each.written] : []));
 
-const isKustomization = (name: string) => /^kustomization\./i.test(basename(name));
+/** Whether a file has the name by which Kustomize finds it in its folder. */
+export const isKustomization = (name: string): boolean => /^kustomization\./i.test(basename(name));
 
-function filesNamedIn({ name, text }: ManifestFile): string[] {
+/** Each word of a kustomization as an absolute path. All that it names is among these. */
+export function pathsNamedIn({ name, text }: Pick<ManifestFile, "name" | "text">): string[] {
   const words = text.replaceAll(/#.*/g, "").split(/[\s"',[\]{}]+/);
-  return words.filter((word) => /\.ya?ml$/.test(word)).map((word) => resolve(dirname(name), word));
+  return words.filter((word) => word !== "").map((word) => resolve(dirname(name), word));
 }
 
 function mayMatter({ name, isFound }: ManifestFile, part: DocumentText): boolean {

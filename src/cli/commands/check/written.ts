@@ -78,6 +78,20 @@ export function compose(value: unknown, place: Place): Written {
   );
 }
 
+/**
+ * As Helm merges values, and Kustomize a patch of a custom resource: maps field by field, while a
+ * list replaces the other, and null removes a field.
+ */
+export function merge(below: Written, above: Written): Written {
+  if (above.value === undefined) return below;
+  if (!above.isMap) return above;
+  const fields = Object.entries(above.fields).map(([key, each]) => [
+    key,
+    each.value === null ? undefined : merge(below.at(key), each),
+  ]);
+  return compose({ ...below.fields, ...Object.fromEntries(fields) }, above.place);
+}
+
 /** A value at the end of these keys. A number or `-` stands for the only element of a list. */
 export function nest(keys: readonly string[], value: Written): Written {
   return keys.reduceRight(

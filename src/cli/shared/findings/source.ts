@@ -53,6 +53,30 @@ export function adviseEdit(object: KubeObject): Advice {
 }
 
 /**
+ * What helps if Flux has rolled back the release of an object, so that Git already has the right
+ * spec. Empty unless a HelmRelease applies the object.
+ */
+export function adviseAfterRollback({ metadata }: KubeObject): Advice[] {
+  const name = metadata.labels?.["helm.toolkit.fluxcd.io/name"];
+  const namespace = metadata.labels?.["helm.toolkit.fluxcd.io/namespace"];
+  if (name === undefined || namespace === undefined) return [];
+  // Flux acts once for each value, and each rollback gives the object another generation
+  const token = `generation-${metadata.generation}`;
+  const requested = `reconcile.fluxcd.io/requestedAt=${token}`;
+  const forced = `reconcile.fluxcd.io/forceAt=${token}`;
+  return [
+    advise(
+      "if Git has the newer version, Flux has probably rolled the release back after a timeout; its conditions show that",
+      command`kubectl -n ${namespace} describe helmrelease ${name}`,
+    ),
+    advise(
+      "in that case, commit upgrade.disableWait: true in the HelmRelease; once that has arrived, let Flux upgrade again",
+      command`kubectl -n ${namespace} annotate --overwrite helmrelease ${name} ${requested} ${forced}`,
+    ),
+  ];
+}
+
+/**
  * Words that follow the change of an object, and lead to a command that changes it in the cluster.
  */
 export function formatWhere(object: KubeObject): string {

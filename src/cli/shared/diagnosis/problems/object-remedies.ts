@@ -20,7 +20,7 @@ import { healthReasons } from "../../../../reconcile/health/reasons.ts";
 import { rightsCommand } from "../../../../reconcile/pass/without-right.ts";
 import { commonReasons } from "../../../../reconcile/status/common-reasons.ts";
 import type { Meaning, Meanings } from "../../../../reconcile/status/meanings.ts";
-import { adviseEdit } from "../../findings/source.ts";
+import { adviseAfterRollback, adviseEdit } from "../../findings/source.ts";
 import { isRook, operatorLog } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { failingContainersOf } from "../involved.ts";
@@ -266,6 +266,11 @@ function ownRemedy(
         ),
         advise("to see which others it lacks", command`jackdaw check`),
       ];
+    case "DowngradeRefused": {
+      const underFlux = adviseAfterRollback(object);
+      if (underFlux.length === 0) return undefined;
+      return [...underFlux, advise("otherwise, commit the image that the message names")];
+    }
     case "DevicesRefused":
     case "NoUsableDevices":
       return devicesRemedy(seen);

@@ -261,6 +261,25 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     ]);
   });
 
+  test("names Flux's rollback as the likely cause of a refused downgrade, and how to go on", async () => {
+    const { world, kube, after } = await statusScene();
+    const labels = {
+      "helm.toolkit.fluxcd.io/name": "storage",
+      "helm.toolkit.fluxcd.io/namespace": "flux",
+    };
+    const spec = { cephVersion: { image: "quay.io/ceph/ceph:v18.2.7" } };
+    await kube.mergePatch(CephCluster, keyOf("rook-ceph"), { metadata: { labels }, spec });
+    await world.settle();
+    const status = await after(1);
+
+    expect(codesOf(status)).toEqual(["fault DowngradeRefused"]);
+    expect(remediesOf(status)).toMatch(/rolled the release back.*upgrade\.disableWait: true/s);
+    expect(commandsOf(status)).toEqual([
+      "kubectl -n flux describe helmrelease storage",
+      "kubectl -n flux annotate --overwrite helmrelease storage reconcile.fluxcd.io/requestedAt=generation-2 reconcile.fluxcd.io/forceAt=generation-2",
+    ]);
+  });
+
   test("keeps its verdict on a screen of 80 by 24, and repeats it below a problem that is longer", async () => {
     const { kube, after } = await statusScene();
     await kube.mergePatch(

@@ -1,4 +1,5 @@
-# Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing. See ceph/commands/csi-volumes.ts.
+# Reads what Ceph and its CSI drivers have recorded about images and subvolumes. It changes nothing.
+# See ceph/commands/csi-volumes.ts and io-counters.ts.
 import json
 import struct
 from concurrent.futures import ThreadPoolExecutor
@@ -11,6 +12,8 @@ UUID_LENGTH = 36
 # the superblock of btrfs is the last one
 HEADER_BYTES = 68 * 1024
 ANSWER_MS = 5000
+# the bits with which a client of CephFS announces that it counts its reads and its writes
+IO_METRICS = 1 << 8 | 1 << 9
 
 
 def run_csi(cluster: "rados.Rados", command: dict[str, Any]) -> list[Any]:
@@ -24,6 +27,8 @@ def run_csi(cluster: "rados.Rados", command: dict[str, Any]) -> list[Any]:
         return measure_images(cluster, command)
     if command["prefix"] == "csi mount ls":
         return mounts_of(cluster, command["filesystem"])
+    if command["prefix"] == "csi counter ls":
+        return counted_mounts(cluster, command["filesystem"])
     return read_volumes(cluster, command)
 
 
@@ -63,21 +68,64 @@ def answers(pool: "rados.Ioctx", name: str) -> bool:
     return True
 
 
-def mounts_of(cluster: "rados.Rados", filesystem: str) -> list[dict[str, str]]:
+# The answers of the first rank to these commands.
+def ask_mds(cluster: "rados.Rados", filesystem: str, *prefixes: str) -> list[Any]:
     import cephfs
     client = cephfs.LibCephFS(rados_inst=cluster)
     client.init()
+
+    def ask(prefix: str) -> object:
+        code, out, words = client.mds_command(filesystem + ":0", json.dumps({"prefix": prefix, "format": "json"}), b"")
+        if code != 0:
+            raise OSError(-code, words)
+        return json.loads(out)
+
     try:
-        code, out, words = client.mds_command(filesystem + ":0", json.dumps({"prefix": "session ls", "format": "json"}), b"")
+        return [ask(prefix) for prefix in prefixes]
     finally:
         client.shutdown()
-    if code != 0:
-        raise OSError(-code, words)
-    sessions = [(session["entity"]["addr"], session["client_metadata"], session["state"]) for session in json.loads(out)]
+
+
+def mounts_of(cluster: "rados.Rados", filesystem: str) -> list[dict[str, str]]:
+    [listed] = ask_mds(cluster, filesystem, "session ls")
+    sessions = [(session["entity"]["addr"], session["client_metadata"], session["state"]) for session in listed]
     return [
         {"address": "%(addr)s/%(nonce)s" % at, "hostname": about.get("hostname", ""), "root": about.get("root", ""), "state": state}
         for at, about, state in sessions
     ]
+
+
+def counted_mounts(cluster: "rados.Rados", filesystem: str) -> list[dict[str, Any]]:
+    sessions, dump = ask_mds(cluster, filesystem, "session ls", "counter dump")
+    reports: dict[str, list[dict[str, int]]] = {}
+    for entry in dump.get("mds_client_metrics-" + filesystem, []):
+        # An MDS shows zeros until a client's first report. A report counts at least the inode of the mounted folder.
+        if entry["counters"]["total_inodes"] > 0:
+            reports.setdefault(entry["labels"]["client"], []).append(entry["counters"])
+    return [
+        {
+            "id": session["id"],
+            "root": session["client_metadata"].get("root", ""),
+            "counters": counters_of(session["client_metadata"], reports.get("client.%d" % session["id"], [])),
+        }
+        for session in sessions
+    ]
+
+
+def counters_of(client: dict[str, Any], reports: list[dict[str, int]]) -> Optional[dict[str, dict[str, int]]]:
+    # the text is only "0x" for a client without any metrics
+    bits = client.get("metric_spec", {}).get("metric_flags", {}).get("feature_bits", "")
+    metrics = int(bits[2:] or "0", 16)
+    if not reports or metrics & IO_METRICS != IO_METRICS:
+        return None
+    # a client reports its totals to one rank or to several, so the highest figure is the latest
+    return {
+        direction: {
+            "requests": max(report["total_%s_ops" % direction] for report in reports),
+            "bytes": max(report["total_%s_size" % direction] for report in reports),
+        }
+        for direction in ("read", "write")
+    }
 
 
 def read_volumes(cluster: "rados.Rados", command: dict[str, Any]) -> list[dict[str, Any]]:

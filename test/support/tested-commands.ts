@@ -35,6 +35,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/fast-volumes.md": { "Find the busy claim": "test/e2e/csi/busy-claim.test.ts" },
   "docs/get-space-back.md": {
     "If the cluster is full": "test/e2e/csi/space.test.ts",
     "Set the limit back": "test/e2e/csi/space.test.ts",

@@ -93,15 +93,17 @@ export const commands = {
     group: "Look at a cluster",
     summary: "list the claims with their images and subvolumes",
     details:
-      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer, or if the time for --usage is up.",
+      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer, if the time for --usage is up, or if --io lacks counters or Pods.",
     flags: {
       ...listFlags,
       usage: { about: "measure what each volume, its snapshots and the trash use" },
-      timeout: { value: "TIME", about: "how long to measure, such as 90s or 1h; default: 2m" },
+      timeout: { value: "TIME", about: "how long --usage may take, such as 90s; default: 2m" },
+      io: { about: "count each volume's reads and writes for about 20 s" },
     },
     examples: [
       ["volumes", "see which node uses which volume"],
       ["volumes --usage", "find the volumes that use most space"],
+      ["volumes --io", "find the busiest claims, and their Pods"],
       ["volumes -o wide", "with pools and whole names, as rbd takes them"],
     ],
     run: async ({ flags }, io) => (await import("./volumes/run.ts")).runVolumes(flags, io),

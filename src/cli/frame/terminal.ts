@@ -141,6 +141,13 @@ export function saySize(bytes: number): string {
   return `${Number(amount.toFixed(amount < 10 ? 1 : 0))} ${units[power]}`;
 }
 
+/** `0.4 ms`, `31 ms` or `2.5 s`. */
+export function sayMs(ms: number): string {
+  const size = Math.abs(ms);
+  if (size >= 1000) return `${(ms / 1000).toFixed(1)} s`;
+  return `${Number(ms.toFixed(size < 10 ? 1 : 0))} ms`;
+}
+
 /**
  * Returns what asks the user whether to go on; with `--yes` it does not ask.
  *

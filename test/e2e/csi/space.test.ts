@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import type { Capacity } from "../../../src/cli/commands/capacity/decide.ts";
 import type { Measured } from "../../../src/cli/commands/volumes/usage.ts";
 import type { PersistentVolumeClaim } from "../../../src/kube/index.ts";
+import { claim, inApp, mount } from "../support/app-pod.ts";
 import { clusterName } from "../support/ceph-cluster.ts";
 import {
   addCsiImages,
@@ -13,8 +14,7 @@ import {
 } from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
 import { eventually, rest } from "../support/eventually.ts";
-import { kernelNode } from "../support/kernel-node.ts";
-import { applyObjects, execInPod, getObject, kubectl } from "../support/kubectl.ts";
+import { applyObjects, getObject, kubectl } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
 import { commandsOf, type Placeholders, Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
@@ -47,38 +47,11 @@ async function stored(): Promise<number> {
   return (pools.find(({ name }) => name === "ceph-blockpool")?.storedBytes ?? Number.NaN) / MiB;
 }
 
-const claim = (name: string, storageClassName = "ceph-block") =>
-  applyObjects({
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { namespace: "default", name },
-    spec: {
-      storageClassName,
-      accessModes: ["ReadWriteOnce"],
-      resources: { requests: { storage: "1Gi" } },
-    },
-  });
-
 async function volumeOf(name: string): Promise<string> {
   await kubectl(["wait", "--for=jsonpath={.status.phase}=Bound", `pvc/${name}`, "--timeout=110s"]);
   return (await getObject<PersistentVolumeClaim>("default", "pvc", name)).spec?.volumeName ?? "";
 }
 
-/** Starts the Pod `app`, which has each of these claims in a folder of its name. */
-async function mount(...claims: string[]): Promise<void> {
-  const volumeMounts = claims.map((name) => ({ name, mountPath: `/${name}` }));
-  const spec = {
-    ...kernelNode.scheduling,
-    terminationGracePeriodSeconds: 1,
-    containers: [{ name: "app", image: "busybox:1.37", command: ["sleep", "9999"], volumeMounts }],
-    volumes: claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
-  };
-  const metadata = { namespace: "default", name: "app" };
-  await applyObjects({ apiVersion: "v1", kind: "Pod", metadata, spec });
-  await kubectl(["wait", "--for=condition=Ready", "pod/app", "--timeout=300s"], { seconds: 310 });
-}
-
-const inApp = (commands: string) => execInPod("default", "app", ["sh", "-ec", commands]);
 const writeFile = (folder: string) =>
   inApp(`dd if=/dev/zero of=/${folder}/file bs=1M count=64 conv=fsync`);
 const deleteFile = (folder: string) => inApp(`rm /${folder}/file; sync`);

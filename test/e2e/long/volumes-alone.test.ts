@@ -1,9 +1,11 @@
 import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph, CephCommand, CephCommandOptions } from "../../../src/ceph/ceph.ts";
 import { measureImages } from "../../../src/ceph/commands/image-usage.ts";
+import { imageCounters } from "../../../src/ceph/commands/io-counters.ts";
 import { osdMetadata } from "../../../src/ceph/commands/osd.ts";
 import {
   decodeScriptAnswer,
@@ -11,18 +13,25 @@ import {
   scriptProgram,
   scriptRequest,
 } from "../../../src/ceph/exec/script-call.ts";
-import { volumeRows } from "../../../src/cli/commands/volumes/list.ts";
+import { decideLoad } from "../../../src/cli/commands/volumes/decide-load.ts";
+import { type VolumeRow, volumeRows } from "../../../src/cli/commands/volumes/list.ts";
 import { formatPlace, observeVolumes } from "../../../src/cli/commands/volumes/observe.ts";
+import { observeLoad } from "../../../src/cli/commands/volumes/observe-load.ts";
 import { measureVolumes } from "../../../src/cli/commands/volumes/usage.ts";
 import { type StoredReader, systemClock } from "../../../src/kube/index.ts";
+import { busyCeph } from "../../support/busy-ceph.ts";
 import { top } from "../support/test-cluster.ts";
 
 const uuid = (digit: number) => `${String(digit).repeat(8)}-0000-4000-8000-000000000000`;
 
-const subvolumes = `
+const filesystem = `
   mkdir -p /var/lib/ceph/mds/ceph-a
   ceph auth get-or-create mds.a mon 'allow profile mds' mgr 'allow profile mds' osd 'allow *' mds allow -o /var/lib/ceph/mds/ceph-a/keyring
   ceph fs new shared meta data; ceph-mds -i a
+`;
+
+const subvolumes = `
+  ${filesystem}
   ceph fs subvolumegroup create shared csi
   for each in ${uuid(7)} ${uuid(8)}; do
     ceph fs subvolume create shared csi-vol-$each --size 1073741824 --group_name csi
@@ -51,6 +60,38 @@ with rados.Rados(conffile='') as c, c.open_ioctx('images') as p, rbd.Image(p, '$
   done
   rbd trash mv images/gone
 `;
+
+const busyFolder = `/volumes/csi/csi-vol-${uuid(7)}/busy`;
+
+/** Two more OSDs for an erasure coded pool, and the clients of busy_clients.py. */
+const busyClients = `
+  for id in 1 2; do
+    uuid=$(cat /proc/sys/kernel/random/uuid); ceph osd new $uuid; mkdir /var/lib/ceph/osd/ceph-$id
+    ceph auth get-or-create osd.$id mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -o /var/lib/ceph/osd/ceph-$id/keyring
+    ceph-osd -i $id --mkfs --osd-uuid $uuid; ceph-osd -i $id
+  done
+  ceph config set mon mon_debug_no_require_bluestore_for_ec_overwrites true
+  ceph osd erasure-code-profile set small k=2 m=1 crush-failure-domain=osd
+  ceph osd pool create chunks erasure small; ceph osd pool set chunks allow_ec_overwrites true
+  python3 - ${busyFolder} <<'END' &
+${readFileSync(join(top, "test/e2e/long/busy_clients.py"), "utf8")}
+END
+  until [ -e /tmp/busy ]; do kill -0 $!; sleep 1; done
+`;
+
+/** What those clients do, for the fake. A clone reads its unchanged data from its source. */
+const busyScene = {
+  images: {
+    ...Object.fromEntries(
+      Array.from({ length: 70 }, (_, n) => [`images/crowd${n}`, { writes: 0.4 }] as const),
+    ),
+    "images/source": { reads: 4, size: 2 ** 20 },
+    "images/team/coded": { writes: 10 },
+  },
+  mounts: [{ root: busyFolder, writes: 20 }],
+};
+
+const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
 
 /** Makes volumes as the drivers do, prints the admin's key, and then runs its arguments. */
 const setUp = (hasSubvolumes: boolean, more: string) => `
@@ -133,7 +174,6 @@ describe.each([
 ])("with the Ceph of Debian %s", (suite, hasSubvolumes) => {
   test("the commands find the volumes and what they contain, but neither snapshots, nor the trash, nor keys", async () => {
     const ceph = await startCeph(suite, hasSubvolumes);
-    const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
     try {
       const { orphans, unread } = await observeVolumes(emptyKubernetes, ceph, "rook-ceph");
 
@@ -186,7 +226,6 @@ describe.each([
 
   test("the usage includes the driver's snapshots, with and without fast-diff, and the trash", async () => {
     const ceph = await startCeph(suite, hasSubvolumes, snapshots);
-    const emptyKubernetes = { list: async () => [], get: async () => undefined } as StoredReader;
     try {
       const rows = volumeRows(await observeVolumes(emptyKubernetes, ceph, "rook-ceph"), []);
       const options = { clock: systemClock, timeoutMs: 300_000, onProgress: () => {} };
@@ -217,6 +256,65 @@ describe.each([
         [{ usedBytes: 12 * MiB, snapshotBytes: 4 * MiB, nextObject: 512 }],
         [{ usedBytes: 0, snapshotBytes: 4 * MiB, nextObject: null }],
       ]);
+    } finally {
+      await ceph.close();
+    }
+  }, 600_000);
+});
+
+describe("the load", () => {
+  const loadOf = async (ceph: Ceph, rows: readonly VolumeRow[]) =>
+    decideLoad(rows, await observeLoad(emptyKubernetes, ceph, rows, systemClock));
+  const expectNear = (measured: number | undefined, sent: number) => {
+    expect(measured).toBeGreaterThan(0.75 * sent);
+    expect(measured).toBeLessThan(1.25 * sent);
+  };
+
+  test("Ceph and its fake show the busiest of over 64 volumes, also in a second run", async () => {
+    const real = await startCeph("sid", true, busyClients);
+    try {
+      const rows = volumeRows(await observeVolumes(emptyKubernetes, real, "rook-ceph"), []);
+      const check = async (ceph: Ceph) => {
+        const { volumes, failures } = await loadOf(ceph, rows);
+
+        const [source, files, coded] = volumes;
+        expect(failures).toEqual([]);
+        expect([source, files, coded]).toMatchObject([
+          { name: "source", io: { write: { requestsPerSecond: 0 } } },
+          { name: `csi-vol-${uuid(7)}`, io: { write: { latencyMs: null } } },
+          { name: "coded", parent: "images", group: "team" },
+        ]);
+        expectNear(source?.io?.read.bytesPerSecond, 4 * 2 ** 20);
+        expectNear(files?.io?.write.bytesPerSecond, 20 * 4096);
+        expectNear(coded?.io?.write.requestsPerSecond, 10);
+        // the client sends one write at a time
+        expect(coded?.io?.write.latencyMs).toBeLessThan(125);
+        expect(coded?.io?.write.latencyMs).toBeGreaterThan(0.125);
+        expect(volumes.at(-1)?.ioGap).toBe("NotAmongBusiest");
+        expect(await imageCounters(ceph)).toHaveLength(64);
+      };
+      const both = [real, busyCeph(busyScene, systemClock)];
+
+      await Promise.all(both.map(check));
+      await Promise.all(both.map(check));
+    } finally {
+      await real.close();
+    }
+  }, 600_000);
+
+  // the mgr of Debian trixie cannot load rbd_support either
+  test("an MDS of Ceph 18 has the counters, and a mgr without its module is named", async () => {
+    const ceph = await startCeph("trixie", false, filesystem + busyClients);
+    try {
+      const images = volumeRows(await observeVolumes(emptyKubernetes, ceph, "rook-ceph"), []);
+      const place = { parent: "shared", group: "csi", name: `csi-vol-${uuid(7)}` };
+      const subvolume = { ...images[0], ...place, type: "cephfs" } as VolumeRow;
+
+      const { volumes, failures } = await loadOf(ceph, [...images, subvolume]);
+
+      expectNear(volumes[0]?.io?.write.requestsPerSecond, 20);
+      expect(volumes[1]).toMatchObject({ io: null, ioGap: "NoAnswer" });
+      expect(failures).toEqual([{ source: "rbd", why: expect.stringContaining("No handler") }]);
     } finally {
       await ceph.close();
     }

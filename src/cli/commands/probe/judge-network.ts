@@ -3,10 +3,11 @@
 import { hostPort } from "../../../ceph/mon-host.ts";
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { plural, sayObjects } from "../../../text.ts";
+import { sayMs } from "../../frame/terminal.ts";
 import { harmfulSkewSeconds } from "../../shared/diagnosis/index.ts";
 import { policiesFor } from "./judge-gaps.ts";
 import { helpWithPolicies, type PolicyTest, policyTestFor } from "./judge-policies.ts";
-import { failed, type Mark, passed, sayMs, unchecked } from "./marks.ts";
+import { failed, type Mark, passed, unchecked } from "./marks.ts";
 import { ofAllRuns } from "./ownership.ts";
 import type { Plan } from "./plan.ts";
 import type { Address } from "./program.ts";

@@ -5,21 +5,13 @@ import { advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
 import { kernelOf } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { plural, sayObjects } from "../../../text.ts";
-import { saySize } from "../../frame/terminal.ts";
+import { sayMs, saySize } from "../../frame/terminal.ts";
 import { nodeNotReady, obstacleOnNode } from "../../shared/diagnosis/index.ts";
 import { aboutNode, type Finding, wordsOf } from "../../shared/findings/finding.ts";
 import { proofsOfMount, provedBy } from "../../shared/rules/kernel-proofs.ts";
 import { oldKernelFor } from "../../shared/rules/kernels.ts";
 import { isRook } from "../../shared/rules/operator.ts";
-import {
-  type Found,
-  failed,
-  type Mark,
-  type NodeCheck,
-  passed,
-  sayMs,
-  unchecked,
-} from "./marks.ts";
+import { type Found, failed, type Mark, type NodeCheck, passed, unchecked } from "./marks.ts";
 import type { Plan, PlannedNode } from "./plan.ts";
 import { modulesToLookFor, type NodeFacts, type StoreFacts } from "./try-nodes.ts";
 

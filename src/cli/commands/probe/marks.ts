@@ -69,10 +69,3 @@ export const failed = (check: NodeCheck, nodes: Iterable<string>, problem: Found
   nodes: [...new Set(nodes)].sort(),
   problems: [problem],
 });
-
-/** `0.4 ms`, `31 ms` or `2.5 s`. */
-export function sayMs(ms: number): string {
-  const size = Math.abs(ms);
-  if (size >= 1000) return `${(ms / 1000).toFixed(1)} s`;
-  return `${Number(ms.toFixed(size < 10 ? 1 : 0))} ms`;
-}

@@ -2,10 +2,10 @@
 
 import { counted, plural, sayObjects } from "../../../text.ts";
 import { printable } from "../../frame/printable.ts";
-import { type Screen, saySize, table, wrap } from "../../frame/terminal.ts";
+import { type Screen, sayMs, saySize, table, wrap } from "../../frame/terminal.ts";
 import { renderProblem } from "../../shared/diagnosis/index.ts";
 import type { OtherRun } from "./clean-up.ts";
-import { classChecks, nodeChecks, sayMs } from "./marks.ts";
+import { classChecks, nodeChecks } from "./marks.ts";
 import { allCandidates } from "./mounts.ts";
 import { imageOn, type Plan } from "./plan.ts";
 import type { Cell, Remark, Report, ReportedProblem } from "./report.ts";

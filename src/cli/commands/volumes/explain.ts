@@ -93,6 +93,11 @@ function formatMismatch(mismatch: Mismatch): string {
   }
 }
 
+/** Stands in the place of an empty table. */
+export function explainNoVolumes(namespace: string): Finding {
+  return { text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] };
+}
+
 /** What could not be read; the result of a command lacks it. */
 export function explainUnread({ unread }: Pick<Inventory, "unread">): Finding[] {
   const items = unread.map(

@@ -95,8 +95,12 @@ export function cellsOf(row: VolumeRow, screen: Screen, isWide: boolean): string
   }
   const short =
     name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
-  const node = `${nodes[0] ?? "-"}${nodes.length > 1 ? ` +${nodes.length - 1}` : ""}`;
-  return [claim, short, size, node, shown];
+  return [claim, short, size, sayFirst(nodes), shown];
+}
+
+/** `-`, `a`, or `a +2`. */
+export function sayFirst([first = "-", ...more]: readonly string[]): string {
+  return more.length === 0 ? first : `${first} +${more.length}`;
 }
 
 /** The table. */

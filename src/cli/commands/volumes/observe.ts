@@ -59,6 +59,12 @@ export interface Inventory {
 export const formatPlace = ({ parent, group, name }: Omit<Located, "type">): string =>
   [parent, group, name].filter(Boolean).join("/");
 
+/** The subvolume that contains a path of CephFS; undefined for a path outside all subvolumes. */
+export function subvolumeAt(path: string): Pick<Located, "group" | "name"> | undefined {
+  const [, folder = "", name] = /^\/volumes\/([^/]+)\/([^/]+)/.exec(path) ?? [];
+  return name === undefined ? undefined : { group: folder === "_nogroup" ? "" : folder, name };
+}
+
 /** Whether images can be in a pool. An erasure coded one has only their data. */
 export const hasImages = ({ type, application_metadata }: PoolDetail): boolean =>
   type === 1 && "rbd" in application_metadata;
@@ -157,15 +163,14 @@ function matchVolumes(
   const find = ({ spec }: PersistentVolume): Located | undefined => {
     if (spec?.csi?.driver.endsWith(driverSuffix) !== true) return undefined;
     const { volumeHandle, volumeAttributes: given = {} } = spec.csi;
-    const [, folder, subvolume] =
-      /^\/volumes\/([^/]+)\/([^/]+)/.exec(given["rootPath"] ?? given["subvolumePath"] ?? "") ?? [];
+    const subvolume = subvolumeAt(given["rootPath"] ?? given["subvolumePath"] ?? "");
     const name =
       (given["staticVolume"] === "true"
-        ? subvolume
+        ? subvolume?.name
         : (given["imageName"] ?? given["subvolumeName"])) ?? volumeHandle;
     const profile = profiles.find(({ id }) => id === given["clusterID"]);
     const parent = given["fsName"] ?? given["pool"];
-    const group = folder?.replace(/^_nogroup$/, "") ?? profile?.rbdNamespace;
+    const group = subvolume?.group ?? profile?.rbdNamespace;
     const uuid = uuidIn(name);
     const namesakes = byName.get(uuid ?? name) ?? [];
     // a copy of an image may have its UUID, too

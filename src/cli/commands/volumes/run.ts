@@ -5,6 +5,7 @@ import {
   isDnsSubdomain,
   PersistentVolumeClaim,
   StorageClass,
+  type StoredReader,
   systemClock,
   VolumeAttachment,
 } from "../../../kube/index.ts";
@@ -15,10 +16,20 @@ import { confirmationFor, screenOf, wrap } from "../../frame/terminal.ts";
 import { withCeph } from "../../shared/cluster/connect.ts";
 import { observeBuckets, planBuckets, returnBucket } from "./buckets.ts";
 import { decideVolumes } from "./decide.ts";
-import { explainBucketPlan, explainUnread, explainVolumePlan, type Finding } from "./explain.ts";
-import { explainUsage, formatUsage, progressOn } from "./explain-usage.ts";
+import { decideLoad, isIncomplete, type Load } from "./decide-load.ts";
+import {
+  explainBucketPlan,
+  explainNoVolumes,
+  explainUnread,
+  explainVolumePlan,
+  type Finding,
+} from "./explain.ts";
+import { explainLoad, formatLoad } from "./explain-load.ts";
+import { explainUsage, formatUsage } from "./explain-usage.ts";
 import { formatVolumes, type VolumeRow, volumeRows } from "./list.ts";
 import { type Inventory, observeVolumes } from "./observe.ts";
+import { observeLoad } from "./observe-load.ts";
+import { progressOn } from "./progress.ts";
 import { type Measured, measureVolumes } from "./usage.ts";
 
 type Where = Texts<"namespace" | "kubeconfig" | "context">;
@@ -85,9 +96,15 @@ export function readPairs(
 
 /** Runs `jackdaw volumes`; resolves to the exit code. */
 export function runVolumes(
-  flags: Where & Texts<"output" | "timeout"> & Switches<"usage">,
+  flags: Where & Texts<"output" | "timeout"> & Switches<"usage" | "io">,
   io: Io,
 ): Promise<number> {
+  if (flags.io && flags.usage)
+    throw new SettingsError("--io would count the reads of --usage; run one after the other");
+  if (flags.io && flags.timeout !== undefined)
+    throw new SettingsError(
+      "--timeout limits only --usage, and --io takes about 20 s; leave it out",
+    );
   if (flags.timeout !== undefined && !flags.usage)
     throw new SettingsError("--timeout limits only the measuring; add --usage, or leave it out");
   const timeoutMs = readTimeout(flags.timeout ?? "2m");
@@ -97,6 +114,10 @@ export function runVolumes(
       kube.list(VolumeAttachment),
     ]);
     const rows = volumeRows(inventory, attachments);
+    if (flags.io) {
+      const load = await measureLoad(kube, ceph, rows, io);
+      return printLoad(load, inventory, { io, namespace, output: flags.output });
+    }
     const measured = flags.usage
       ? await measureWithProgress(ceph, rows, inventory, { io, timeoutMs })
       : undefined;
@@ -106,8 +127,7 @@ export function runVolumes(
     else {
       const screen = screenOf(io.stdout, io.env);
       const isWide = flags.output === "wide";
-      if (rows.length === 0)
-        notes.push({ text: `The cluster in namespace ${namespace} shows no volumes.`, items: [] });
+      if (rows.length === 0) notes.push(explainNoVolumes(namespace));
       else if (measured === undefined) io.print(formatVolumes(rows, screen, isWide));
       else io.print(formatUsage(measured.volumes, screen, isWide));
       if (measured !== undefined) notes.unshift(...explainUsage(measured));
@@ -126,8 +146,48 @@ async function measureWithProgress(
   { io, timeoutMs }: { readonly io: Io; readonly timeoutMs: number },
 ): Promise<Measured> {
   const clock = systemClock;
-  const { show: onProgress, end } = progressOn(io.stderr, () => clock.now());
+  const { show, end } = progressOn(io.stderr, () => clock.now());
+  const onProgress = (done: number, all: number) =>
+    show(`Measured ${done} of ${all} images and subvolumes`);
   return measureVolumes(ceph, rows, unread, { clock, timeoutMs, onProgress }).finally(end);
+}
+
+async function measureLoad(
+  kube: StoredReader,
+  ceph: Ceph,
+  rows: readonly VolumeRow[],
+  io: Io,
+): Promise<Load> {
+  const clock = systemClock;
+  const { show, end } = progressOn(io.stderr, () => clock.now());
+  const began = clock.now();
+  const ticker = setInterval(() => {
+    const seconds = Math.round((clock.now() - began) / 1000);
+    show(`Counting reads and writes: ${seconds} s of about 20 s`);
+  }, 100);
+  try {
+    return decideLoad(rows, await observeLoad(kube, ceph, rows, clock));
+  } finally {
+    clearInterval(ticker);
+    end();
+  }
+}
+
+/** Returns the exit code. */
+function printLoad(
+  load: Load,
+  { unread }: Inventory,
+  { io, namespace, output }: Texts<"output"> & { readonly io: Io; readonly namespace: string },
+): number {
+  const notes = explainUnread({ unread });
+  if (output === "json") io.print(formatJson({ ...load, unread }));
+  else if (load.volumes.length === 0) notes.push(explainNoVolumes(namespace));
+  else {
+    io.print(formatLoad(load.volumes, screenOf(io.stdout, io.env), output === "wide"));
+    notes.unshift(...explainLoad(load));
+  }
+  write(io.stderr, io, notes);
+  return unread.length > 0 || isIncomplete(load) ? incomplete : 0;
 }
 
 /** Runs `jackdaw recover volumes`, which changes nothing; resolves to the exit code. */

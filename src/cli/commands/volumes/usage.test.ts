@@ -3,8 +3,9 @@ import type { Ceph, CephCommand } from "../../../ceph/ceph.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import type { Clock } from "../../../kube/index.ts";
 import { plainScreen } from "../../frame/terminal.ts";
-import { explainUsage, formatUsage, progressOn } from "./explain-usage.ts";
+import { explainUsage, formatUsage } from "./explain-usage.ts";
 import type { VolumeRow } from "./list.ts";
+import { progressOn } from "./progress.ts";
 import { measureVolumes } from "./usage.ts";
 
 const GiB = 2 ** 30;
@@ -148,9 +149,9 @@ test("a log gets a line of progress every 15 s, and a terminal's line is removed
     let text = "";
     let now = 0;
     const { show, end } = progressOn({ isTTY, write: (more) => (text += more) }, () => now);
-    for (; now <= 20_000; now += 10_000) show(now / 10_000, 9);
+    for (; now <= 20_000; now += 10_000) show(`Measured ${now / 10_000} of 9`);
     end();
-    return text.replaceAll("\r\u001b[K", "|").replaceAll(" images and subvolumes", "");
+    return text.replaceAll("\r\u001b[K", "|");
   });
 
   expect(written).toEqual(["Measured 2 of 9\n", "|Measured 1 of 9|Measured 2 of 9|"]);

@@ -48,6 +48,8 @@ const reading = [
   "osd crush dump",
   "osd crush rule dump",
   "osd df",
+  "osd perf",
+  "device ls",
   "osd dump",
   "osd erasure-code-profile get",
   "osd map",

@@ -193,6 +193,30 @@ export function osdUsage(state: SimState): unknown {
   return { nodes, stray: [] };
 }
 
+/** `osd perf`. */
+export function osdPerf(state: SimState): unknown {
+  const osd_perf_infos = byId(state).map(({ id, latencyMs = 0 }) => ({
+    id,
+    perf_stats: { commit_latency_ms: latencyMs, apply_latency_ms: latencyMs },
+  }));
+  return { pg_ready: true, osdstats: { osd_perf_infos } };
+}
+
+/** `device ls`. */
+export function deviceList(state: SimState): unknown {
+  const byDisk = Map.groupBy(byId(state), ({ disk }) => disk?.id);
+  return [...byDisk.values()].flatMap((osds) => {
+    const { disk, hostname } = osds[0] ?? {};
+    if (disk === undefined) return [];
+    return {
+      devid: disk.id,
+      location: [{ host: hostname, dev: disk.name, path: "" }],
+      daemons: osds.map(({ id }) => `osd.${id}`),
+      ...(disk.wear !== undefined && { wear_level: Math.fround(disk.wear) }),
+    };
+  });
+}
+
 /** `osd metadata` of one OSD; only its id if it never ran. */
 export function osdMetadata(osd: SimOsd): unknown {
   if (osd.upFrom === 0) return { id: osd.id };
@@ -205,6 +229,10 @@ export function osdMetadata(osd: SimOsd): unknown {
     default_device_class: osd.deviceClass,
     bluestore_bdev_size: String(8 * 1024 ** 3),
     osd_objectstore: "bluestore",
+    ...(osd.disk && {
+      bluestore_bdev_devices: osd.disk.name,
+      device_ids: `${osd.disk.name}=${osd.disk.id}`,
+    }),
   };
 }
 

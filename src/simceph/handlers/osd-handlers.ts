@@ -9,10 +9,12 @@ import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-stat
 import { newKey } from "./auth-handlers.ts";
 import {
   blocklistAt,
+  deviceList,
   isNew,
   newOsd,
   osdMap,
   osdMetadata,
+  osdPerf,
   osdTree,
   osdUsage,
   pgsOn,
@@ -40,6 +42,8 @@ export const osdHandlers: Readonly<SimHandlers> = {
   },
   "osd tree": ({ state }) => osdTree(state),
   "osd df": ({ state }) => osdUsage(state),
+  "osd perf": ({ state }) => osdPerf(state),
+  "device ls": ({ state }) => deviceList(state),
   "pg repair": (call) => {
     call.state.damagedPgs = new Map(
       [...(call.state.damagedPgs ?? [])].filter(([pg]) => pg !== text(call, "pgid")),

@@ -251,6 +251,10 @@ export interface SimOsd {
   sizeKib: number;
   /** The share of it that is used, from 0 to 1; 0 if absent. */
   used?: number;
+  /** The mean time of its latest commits in milliseconds; 0 if absent. */
+  latencyMs?: number;
+  /** The kernel's name of its disk, its model and serial number, and its wear from 0 on. */
+  disk?: { readonly name: string; readonly id: string; readonly wear?: number };
   /** It has lost its uuid and keys, and keeps its id and place for a new disk. */
   readonly isDestroyed?: true;
   /** It has taken the id of a destroyed OSD, and was not up since. */

@@ -64,8 +64,15 @@ async function reportOn(
       reader,
       namespace,
       logLines,
-      ...findingsOf({ ...connection, kube: asStored(kube), reader, namespace }, (operator) =>
-        checkCluster(kube, reader, namespace, operator, connection.connector),
+      ...findingsOf(
+        {
+          ...connection,
+          kube: asStored(kube),
+          reader,
+          namespace,
+          pause: (ms) => connection.clock.sleep(ms),
+        },
+        (operator) => checkCluster(kube, reader, namespace, operator, connection.connector),
       ),
       ownSecrets,
       reachCeph: () => reachCeph(connection, namespace),

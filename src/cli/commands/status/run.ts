@@ -13,7 +13,7 @@ import { screenOf } from "../../frame/terminal.ts";
 import { chooseNamespace } from "../../shared/cluster/clusters.ts";
 import { withKubernetes } from "../../shared/cluster/connect.ts";
 import { decide, examine, renderStatus, type Status } from "../../shared/diagnosis/index.ts";
-import { poll } from "../../shared/waiting/poll.ts";
+import { poll, sleepUnlessAborted } from "../../shared/waiting/poll.ts";
 import { findSubject, readSubject } from "./subject.ts";
 import { awaitedIn, exitCodeOf } from "./verdict.ts";
 
@@ -58,6 +58,11 @@ export async function runStatus(
       ? await findSubject(sources, wanted, flags.namespace)
       : { namespace: await chooseNamespace(connection, flags.namespace) };
     const access = { program: io.program, kubeconfig: flags.kubeconfig, context: flags.context };
+    const { clock } = connection;
+    const isLive = flags.watch || flags.wait;
+    const stop = isLive ? io.untilStopped("unread") : undefined;
+    // A slow disk is a warning about the cluster, which neither a wait nor a single claim needs.
+    const pause = flags.wait || wanted ? undefined : pauseForDisks(clock, io, stop);
     const look = async () => {
       // the API server waits long for the kubelet of a dead node
       const reader = createTextReader({
@@ -67,22 +72,29 @@ export async function runStatus(
         patienceMs: 2000,
       });
       try {
-        return decide(await examine({ ...sources, ...place, reader }), access);
+        return decide(await examine({ ...sources, ...place, reader, pause }), access);
       } finally {
         await reader.close();
       }
     };
-    const isLive = flags.watch || flags.wait;
-    const show = isLive ? liveOutput(flags, io) : undefined;
-    const { clock } = connection;
     const last =
-      show === undefined
+      stop === undefined
         ? await look()
-        : await follow({ look, show, clock, stop: io.untilStopped("unread"), waitMs });
+        : await follow({ look, show: liveOutput(flags, io), clock, stop, waitMs });
     // a watch has shown it already
     if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
     return flags.wait && awaitedIn(last) === undefined ? 0 : exitCodeOf(last);
   });
+}
+
+/** Returns the pause between two samples. It tells a terminal once why the answer takes longer. */
+function pauseForDisks(clock: Clock, { stderr }: Io, stop: AbortSignal | undefined) {
+  let owesNote = stderr.isTTY;
+  return async (ms: number): Promise<void> => {
+    if (owesNote) stderr.write("A disk looks slow; taking more samples for up to 20 s\n");
+    owesNote = false;
+    await sleepUnlessAborted(clock, ms, stop);
+  };
 }
 
 /** @throws SettingsError */

@@ -16,6 +16,8 @@ export interface Sources {
   readonly reader?: Pick<TextReader, "read">;
   readonly connector: CephConnector;
   readonly clock: Pick<Clock, "now">;
+  /** Waits for the next sample of a disk that looks slow. Without it, only one sample is taken. */
+  readonly pause?: ((ms: number) => Promise<void>) | undefined;
   /** The namespace of the CephCluster. */
   readonly namespace: string;
   /** With it, the command looks at no other application. */

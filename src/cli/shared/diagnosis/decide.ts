@@ -18,6 +18,7 @@ import type { Observed } from "./observe.ts";
 import { groupProblems, helpToWait, type Problem, type ProblemGroup } from "./problem.ts";
 import { uncheckedCertificates } from "./problems/certificates.ts";
 import { withholdRemedies } from "./problems/deletions.ts";
+import { uncheckedDisks } from "./problems/disks.ts";
 import { uncheckedVolumes } from "./problems/gone-volumes.ts";
 import { withSuspects } from "./problems/network.ts";
 
@@ -152,7 +153,10 @@ export function decide(seen: Examined, access: Omit<Target, "namespace"> = {}): 
     objects: { total: states.length, notReady },
     subject: subjectStatus(seen),
     problems,
-    notChecked: stepsOf([...uncheckedOfRgws(seen), ...uncheckedVolumes(seen)], target),
+    notChecked: stepsOf(
+      [...uncheckedOfRgws(seen), ...uncheckedVolumes(seen), ...uncheckedDisks(seen)],
+      target,
+    ),
   });
 }
 

@@ -38,6 +38,7 @@ import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
 import { observeRestarts } from "./observe/restarts.ts";
+import { type DiskSamples, sampleDisks } from "./observe/slow-disks.ts";
 import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
 import { type BlockedDrain, observeDrains } from "./problems/drains.ts";
 import { observeUpdate, type UnfinishedUpdate } from "./rook/unfinished-update.ts";
@@ -78,6 +79,8 @@ export interface Observed extends Seen {
   readonly applications: Applications;
   readonly missingOsds: MissingOsds | undefined;
   readonly foundDisks: FoundDisks;
+  /** Only if a disk has looked slow. */
+  readonly diskSamples: DiskSamples | undefined;
   /** Pods that are ready, as they were after the last of their many ends. */
   readonly restarting: readonly Stored<Pod>[];
   readonly workloads: Workloads;
@@ -207,6 +210,8 @@ export async function observe(sources: Sources): Promise<Observed> {
     drains,
     update,
     deletions: await observeDeletions(look, cluster, daemons.deployments),
+    // This may take seconds, so it comes after all facts that are compared with `now`.
+    diskSamples: await sampleDisks(look, ceph, mons),
     gaps: look.gaps,
   };
 }

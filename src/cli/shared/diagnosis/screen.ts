@@ -78,7 +78,7 @@ export function renderStatus(raw: Status, given: Page): string {
       ? []
       : figuresOf(status, page);
   const fits = (blocks: readonly string[], spare = 0) =>
-    heightOf(blocks, given.width) + spare <= (page.height ?? Infinity);
+    page.height === undefined || heightOf(blocks, given.width) + spare <= page.height;
   const layOut = (shown: typeof figures, problems = status.problems) => {
     const rows = shown.flatMap(([label, text]) =>
       text === undefined ? [] : row(label, text, page),

@@ -281,6 +281,20 @@ export const catalog = {
         "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have come or gone in the last minute.",
       remedy: "Check the network, load and clocks of their nodes.",
     },
+    DiskSlow: {
+      meaning: "A disk stays far slower than the other disks of its class, and writes wait for it.",
+      remedy:
+        "Check the load of its node, a CPU limit, its SMART data and its write cache, before you replace it.",
+    },
+    DisksSlow: {
+      meaning: "Most or all disks of a class that show a latency stay slow, and none is to blame.",
+      remedy: "Find the busy claim with `jackdaw volumes --io`, or use faster disks.",
+    },
+    DiskWorn: {
+      meaning: "A disk has used at least 90% of the writes for which it is rated.",
+      remedy:
+        "Plan its replacement. `jackdaw capacity --without` says whether other disks can take its copies.",
+    },
     ObjectsUnfound: {
       meaning: "Ceph knows of objects that no OSD that is up has.",
       remedy: "Bring back the OSDs that are down.",

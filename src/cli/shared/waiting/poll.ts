@@ -24,11 +24,20 @@ export async function poll<T>(clock: Clock, polling: Polling<T>): Promise<T> {
     const leftMs = deadline - monotonicMs(clock);
     if (isDone(seen) || leftMs <= 0) return seen;
     const pause = typeof pauseMs === "number" ? pauseMs : pauseMs(monotonicMs(clock) - began);
-    try {
-      await clock.sleep(Math.min(leftMs, pause), signal);
-    } catch (error) {
-      if (signal?.aborted !== true) throw error;
-    }
+    await sleepUnlessAborted(clock, Math.min(leftMs, pause), signal);
     if (signal?.aborted) return seen;
+  }
+}
+
+/** Sleeps, and resolves early if the signal is aborted. */
+export async function sleepUnlessAborted(
+  clock: Clock,
+  ms: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  try {
+    await clock.sleep(ms, signal);
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
   }
 }

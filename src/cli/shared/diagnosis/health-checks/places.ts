@@ -1,9 +1,10 @@
 // Where the daemons and PGs that Ceph names are in Kubernetes.
 
+import type { OsdMetadata } from "../../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../../ceph/commands/pool.ts";
 import { visible } from "../../../../ceph/quote.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { labelled } from "../../../../daemons/lookups.ts";
+import { labelled, lookupBy } from "../../../../daemons/lookups.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
 import { osdOfDeployment } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../../kinds/index.ts";
@@ -38,7 +39,14 @@ export const podOf = ({ pods = [] }: Surroundings, daemon: Mentioned): Stored<Po
 export const poolOf = ({ osdMap }: CheckFacts, pg: string): PoolDetail | undefined =>
   osdMap?.pools.find(({ pool }) => pool === Number.parseInt(pg, 10));
 
-const nodeOf = (around: Surroundings, daemon: Mentioned) =>
+const withId = lookupBy(({ id }: OsdMetadata) => String(id));
+
+/** What an OSD has reported at its last start; undefined if that was not read. */
+export const reportOf = ({ disks = [] }: Surroundings, osd: Mentioned): OsdMetadata | undefined =>
+  withId(disks, osd.id)[0];
+
+/** The node of its Pod, or else the node to which it is bound. */
+export const nodeOf = (around: Surroundings, daemon: Mentioned): string | undefined =>
   podOf(around, daemon)?.spec?.nodeName ?? boundTo(deploymentOf(around, daemon));
 
 /**
@@ -93,10 +101,10 @@ export function formatPlaces(around: Surroundings, daemons: readonly Mentioned[]
 }
 
 /**
- * The names of disks change with a reboot, so what the OSD has reported at its start counts more
- * than its Deployment.
+ * The disk, claim or folder of a daemon. The names of disks change with a reboot, so what the OSD
+ * has reported at its start counts more than its Deployment.
  */
-function formatStorage(around: Surroundings, daemon: Mentioned): string | undefined {
+export function formatStorage(around: Surroundings, daemon: Mentioned): string | undefined {
   const deployment = deploymentOf(around, daemon);
   if (daemon.type === "mon") {
     const data = deployment?.spec?.template.spec?.volumes?.find(
@@ -110,8 +118,7 @@ function formatStorage(around: Surroundings, daemon: Mentioned): string | undefi
     daemon.type === "osd" && deployment !== undefined ? osdOfDeployment(deployment) : undefined;
   if (osd === undefined) return undefined;
   if (osd.claims !== undefined) return `claim ${osd.claims.names.data}`;
-  const { bluestore_bdev_devices: name, device_ids: ids = "" } =
-    around.disks?.find(({ id }) => id === osd.id) ?? {};
+  const { bluestore_bdev_devices: name, device_ids: ids = "" } = reportOf(around, daemon) ?? {};
   if (!name) return `disk ${osd.device}`;
   const serial = ids.split(",").find((each) => each.startsWith(`${name}=`));
   return `disk /dev/${name}${serial === undefined ? "" : ` (${serial.slice(name.length + 1)})`}`;

@@ -100,7 +100,7 @@ export function setOption(
  * Only words: a replacement erases the disk, so its command is not for copying from a list of
  * suspects.
  */
-export function replaceOsd({ isRook }: Named, when: string): Advice {
+export function replaceOsd({ isRook }: Pick<Named, "isRook">, when: string): Advice {
   const how = isRook
     ? "as Rook's page on OSD management describes"
     : "with the annotation `osd.rook.io/replace` (docs/disks.md)";

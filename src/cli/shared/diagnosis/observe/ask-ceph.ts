@@ -3,6 +3,12 @@ import { observeUnscaled } from "../../../../capacity/unscaled.ts";
 import { isCephError } from "../../../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../../../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../../../../ceph/commands/crush.ts";
+import {
+  type CephDevice,
+  commitLatencies,
+  type Latencies,
+  listDevices,
+} from "../../../../ceph/commands/devices.ts";
 import type { FsMap } from "../../../../ceph/commands/fs.ts";
 import { withTimeout } from "../../../../ceph/limits.ts";
 import { orUndefined } from "../../../../ceph/or-undefined.ts";
@@ -23,8 +29,10 @@ export type CephAnswer =
       readonly health: HealthFacts;
       readonly checks: CheckFacts;
       readonly crush?: CrushMap | undefined;
-      /** Undefined if no mgr answers. */
+      /** These three are undefined if no mgr answers. */
       readonly space?: RoomFacts | undefined;
+      readonly latencies?: Latencies | undefined;
+      readonly devices?: readonly CephDevice[] | undefined;
     }
   | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
@@ -64,8 +72,22 @@ export async function askCeph(
       ]);
       // This comes last, because a mgr that does not answer ends the session for all questions.
       const known = { crush, osdMap: checks.osdMap, use: checks.use, status, unscaled };
-      const space = hasMgr ? await orUndefined(observeRoom(ceph, known)) : undefined;
-      return { type: "answered", health, checks: { ...checks, unscaled }, crush, space };
+      const [space, latencies, devices] = hasMgr
+        ? await Promise.all([
+            orUndefined(observeRoom(ceph, known)),
+            orUndefined(commitLatencies(ceph)),
+            orUndefined(listDevices(ceph)),
+          ])
+        : [];
+      return {
+        type: "answered",
+        health,
+        checks: { ...checks, unscaled },
+        crush,
+        space,
+        latencies,
+        devices,
+      };
     } catch (error) {
       if (!isCephError(error)) throw error;
       words = error.words;

@@ -14,6 +14,7 @@ import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
 import { allClaims } from "./claims.ts";
 import { unscaledProblems } from "./crush-misfits.ts";
+import { slowDiskProblems } from "./disks.ts";
 import { isMonFenced } from "./fences.ts";
 import { lostInCeph, unlistedProblems } from "./missed-daemons.ts";
 import { helpFirstMons, helpRunningMons } from "./mons.ts";
@@ -34,7 +35,8 @@ export function recordOf(
 }
 
 /**
- * A lost quorum or a silent Ceph, then the faults, then the health checks that no user has muted.
+ * A lost quorum or a silent Ceph, then the faults, then slow disks, then the health checks that no
+ * user has muted.
  */
 export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[] {
   const { ceph, cluster, deployments } = seen;
@@ -53,6 +55,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
         ({ severity }) =>
           severity !== "progress" || !faults.some(({ code }) => code === "degraded"),
       ),
+      ...slowDiskProblems(seen, around),
       ...checkProblems(seen, around, stopped),
       ...laggyProblems(status, around, seen.now),
       ...misplacedProblems(status, around, seen.now),

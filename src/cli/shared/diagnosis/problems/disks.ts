@@ -1,0 +1,248 @@
+// Disks that are slow or worn. Ceph has no check for wear, and none for a latency below 5 s.
+
+import { type CephDevice, wearPercentOf } from "../../../../ceph/commands/devices.ts";
+import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
+import { howAccepted } from "../../../../hazards/acceptance.ts";
+import { acceptedBy } from "../../../../hazards/find-hazards.ts";
+import { plural, sayObjects } from "../../../../text.ts";
+import type { Code } from "../../findings/catalog.ts";
+import {
+  findSuspects,
+  type Suspect,
+  slowFromMs,
+  standsOut,
+  staysSlow,
+  wornFromPercent,
+} from "../../rules/disks.ts";
+import { isRook } from "../../rules/operator.ts";
+import { daemonsIn, type Mentioned, nameOf } from "../health-checks/mentions.ts";
+import { mostShown } from "../health-checks/observe.ts";
+import {
+  deploymentOf,
+  formatStorage,
+  nodeOf,
+  reportOf,
+  type Surroundings,
+} from "../health-checks/places.ts";
+import { helpOf } from "../health-checks/problems.ts";
+import { replaceOsd } from "../health-checks/row.ts";
+import type { Observed } from "../observe.ts";
+import type { Problem } from "../problem.ts";
+import type { Topic } from "../topics.ts";
+
+const osdsOf = ({ disk }: Suspect): Mentioned[] =>
+  disk.osds.map((id) => ({ type: "osd", id: String(id) }));
+
+/** The first OSD of a disk stands for the disk. */
+const firstOsdOf = ({ disk }: Suspect): Mentioned => ({ type: "osd", id: String(disk.osds[0]) });
+
+const sayOsds = (suspect: Suspect) => sayObjects(osdsOf(suspect).map(nameOf));
+
+const sayMs = (figures: readonly number[]) =>
+  `${sayObjects(figures.map(String), figures.length)} ms`;
+
+function isAccepted({ cluster }: Observed, code: Code, cause: string): boolean {
+  return howAccepted({ code, cause }, acceptedBy(cluster)) !== undefined;
+}
+
+/** The suspects whose warning the user has not accepted. */
+function suspectsOf(seen: Observed): Suspect[] {
+  const { disks = [], samples = [] } = seen.diskSamples ?? {};
+  return findSuspects(disks, samples).filter((suspect) =>
+    standsOut(suspect)
+      ? !isAccepted(seen, "DiskSlow", nameOf(firstOsdOf(suspect)))
+      : !isAccepted(seen, "DisksSlow", suspect.disk.deviceClass),
+  );
+}
+
+/** One problem for each disk that is to blame, and one for the other slow disks of each class. */
+export function slowDiskProblems(seen: Observed, ofChecks: Surroundings): Problem[] {
+  const around = { ...ofChecks, disks: seen.diskSamples?.metadata ?? [] };
+  const slow = suspectsOf(seen).filter(staysSlow);
+  if (slow.length === 0) return [];
+  const byClass = Map.groupBy(
+    slow.filter((suspect) => !standsOut(suspect)),
+    ({ disk }) => disk.deviceClass,
+  );
+  const problems = [
+    ...slow.filter(standsOut).map((suspect) => slowDiskProblem(seen, around, suspect)),
+    ...[...byClass].map(([name, alike]) => slowClassProblem(seen, around, name, alike)),
+  ];
+  const waiting = waitingChecks(around);
+  const explains = [...waiting, ...bluestoreChecks(around, slow)];
+  const lastResort = waiting.length === 0 ? undefined : helpWithNetwork;
+  return problems.map((problem) => ({ ...problem, explains, lastResort }));
+}
+
+const helpWithNetwork: Readonly<Advice> = advise(
+  "if requests still wait once the disks are fast, try the network",
+  command`jackdaw probe --no-volumes`,
+);
+
+/** Ceph's own warning of slow commits, unless it also names a disk that is not slow now. */
+function bluestoreChecks({ raised }: Surroundings, slow: readonly Suspect[]): Topic[] {
+  const code = "BLUESTORE_SLOW_OP_ALERT";
+  const named = daemonsIn(raised.find((check) => check.code === code)?.lines ?? []);
+  const slowOsds = new Set(slow.flatMap(osdsOf).map(nameOf));
+  const isExplained = named.length > 0 && named.every((osd) => slowOsds.has(nameOf(osd)));
+  return isExplained ? [`check ${code}`] : [];
+}
+
+/**
+ * The checks about requests that wait for OSDs. A write waits for all its copies, so Ceph also
+ * names OSDs whose own disks are well.
+ */
+function waitingChecks({ raised }: Surroundings): Topic[] {
+  return raised.flatMap(({ code, message, lines }): Topic[] => {
+    const waitsForOsds =
+      code === "MDS_SLOW_METADATA_IO" ||
+      (code === "SLOW_OPS" && daemonsIn([message, ...lines]).some(({ type }) => type === "osd"));
+    return waitsForOsds ? [`check ${code}`] : [];
+  });
+}
+
+/** `osd.2: node node3, disk /dev/sdb (MODEL_SERIAL)` */
+function sayPlace(around: Surroundings, suspect: Suspect): string {
+  const osd = firstOsdOf(suspect);
+  const report = reportOf(around, osd);
+  const node = nodeOf(around, osd) ?? report?.hostname;
+  const database = report?.bluefs_db_devices;
+  const parts = [
+    `node ${node ?? "unknown"}`,
+    formatStorage(around, osd),
+    database && database !== report.bluestore_bdev_devices && `metadata on /dev/${database}`,
+  ];
+  return `${sayOsds(suspect)}: ${parts.filter(Boolean).join(", ")}`;
+}
+
+function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect): Problem {
+  const { disk, readings } = suspect;
+  const own = sayMs(readings.map(({ ms }) => ms));
+  const peers = sayMs(readings.flatMap(({ peersMs }) => peersMs ?? []));
+  return {
+    severity: "warning",
+    code: "DiskSlow",
+    summary: `The disk of ${sayOsds(suspect)} is far slower than the other disks${sayClass(disk.deviceClass)}`,
+    detail: "each write that has a copy on this disk waits for it",
+    evidence: [sayPlace(around, suspect), `a write took ${own}; on the other disks, ${peers}`],
+    help: helpOf([
+      helpWithOwnWork(seen),
+      advise("check whether other programs load the node or the disk"),
+      helpWithCpuLimit(around, suspect),
+      advise(
+        "check the disk's SMART data and write cache, and the node's kernel log (docs/troubleshooting.md#it-is-slow)",
+      ),
+      ...helpToReplace(seen, "if the disk stays slow", osdsOf(suspect).map(nameOf)),
+    ]),
+  };
+}
+
+const sayClass = (name: string) => (name === "" ? "" : ` of class ${name}`);
+
+function slowClassProblem(
+  seen: Observed,
+  around: Surroundings,
+  name: string,
+  slow: readonly Suspect[],
+): Problem {
+  const total = seen.diskSamples?.disks.filter(({ deviceClass }) => deviceClass === name).length;
+  const all = plural(slow.length, "The only disk", `All ${total} disks`);
+  const which = slow.length === total ? all : `${slow.length} of ${total} disks`;
+  const hasPeers = slow.some(({ readings }) => readings.some(({ peersMs }) => peersMs));
+  const shown = slow.slice(0, mostShown);
+  return {
+    severity: "warning",
+    code: "DisksSlow",
+    summary: `${which}${sayClass(name)} ${plural(slow.length, "needs", "need")} ${slowFromMs(name)} ms or more for a write`,
+    detail: hasPeers
+      ? "no single disk is to blame: the load may be too high for these disks"
+      : "no other disk of the class shows a latency, so the cause may be the disk or its load",
+    evidence: shown.map(
+      (each) => `${sayPlace(around, each)}: ${sayMs(each.readings.map(({ ms }) => ms))}`,
+    ),
+    help: helpOf([
+      helpWithOwnWork(seen),
+      advise("see which claims cause the load", command`jackdaw volumes --io`),
+      shown.map((each) => helpWithCpuLimit(around, each)).find(Boolean),
+      advise(
+        "if the load is low, check the disks' SMART data, and whether they suit Ceph (docs/troubleshooting.md#it-is-slow)",
+      ),
+    ]),
+  };
+}
+
+/** Undefined unless Ceph itself loads the disks. */
+function helpWithOwnWork({ ceph }: Observed): Advice | undefined {
+  const states = ceph.type === "answered" ? ceph.health.status.pgmap.pgs_by_state : [];
+  const has = (pattern: RegExp) => states.some(({ state_name }) => pattern.test(state_name));
+  const helpDuring = (work: string) =>
+    advise(`${work} is running, which loads disks; look again when it has ended`);
+  if (has(/recovering|backfilling/)) return helpDuring("a recovery");
+  return has(/scrubbing/) ? helpDuring("a scrub") : undefined;
+}
+
+function helpWithCpuLimit(around: Surroundings, suspect: Suspect): Advice | undefined {
+  const osd = firstOsdOf(suspect);
+  const containers = deploymentOf(around, osd)?.spec?.template.spec?.containers;
+  const limit = containers?.find(({ name }) => name === "osd")?.resources?.limits?.["cpu"];
+  if (limit === undefined) return undefined;
+  return advise(
+    `${nameOf(osd)} has a CPU limit of ${limit}, and a lack of CPU counts as latency; remove the limit in the CephCluster`,
+  );
+}
+
+/** Says what a replacement does to the copies. `osds` are those that it would take out. */
+function helpToReplace(seen: Observed, when: string, osds: readonly string[]): Advice[] {
+  return [
+    replaceOsd({ isRook: isRook(seen) }, when),
+    advise(
+      "Ceph then moves its copies to other disks; where none may take them, the data has one copy less until the new disk is filled. See that beforehand",
+      command`jackdaw capacity --without ${osds.join(",")}`,
+    ),
+  ];
+}
+
+/** One problem for each worn disk that a daemon uses, the most worn first. */
+export function wornDiskProblems(seen: Observed): Problem[] {
+  const devices = seen.ceph.type === "answered" ? (seen.ceph.devices ?? []) : [];
+  const wearOf = (device: CephDevice) => wearPercentOf(device) ?? 0;
+  return devices
+    .filter((device) => device.daemons.length > 0 && wearOf(device) >= wornFromPercent)
+    .filter(({ devid }) => !isAccepted(seen, "DiskWorn", devid))
+    .sort((a, b) => wearOf(b) - wearOf(a))
+    .map((device) => wornDiskProblem(seen, device));
+}
+
+function wornDiskProblem(seen: Observed, device: CephDevice): Problem {
+  const { devid, daemons, location } = device;
+  const osds = daemons.filter((name) => name.startsWith("osd."));
+  return {
+    severity: "warning",
+    code: "DiskWorn",
+    summary: `A disk of ${sayObjects(daemons)} has used ${wearPercentOf(device)}% of the writes for which it is rated`,
+    detail: "it may work beyond 100%, but disks of one age and model tend to fail together",
+    evidence: location.map(({ host, dev }) => `node ${host}, disk /dev/${dev} (${devid})`),
+    help: helpOf([
+      advise(
+        "see the SMART data that Ceph has stored",
+        command`ceph device get-health-metrics ${devid}`,
+      ),
+      ...(osds.length === 0
+        ? [advise("replace the disk while all other mons are in quorum")]
+        : helpToReplace(seen, "before the disk fails", osds)),
+    ]),
+  };
+}
+
+/** What the command could not find out about the disks. */
+export function uncheckedDisks(seen: Observed): Advice[] {
+  const { ceph } = seen;
+  if (ceph.type !== "answered") return [];
+  const list = command`jackdaw disks`;
+  if (ceph.space === undefined || ceph.latencies === undefined || ceph.devices === undefined)
+    return [advise("slow and worn disks, because no mgr has answered; to ask again", list)];
+  const open = suspectsOf(seen).filter((suspect) => !staysSlow(suspect));
+  if (open.length === 0) return [];
+  const names = sayObjects(open.flatMap(osdsOf).map(nameOf));
+  return [advise(`whether the high latency of ${names} lasts; to see it again`, list)];
+}

@@ -59,7 +59,7 @@ export const commands = {
     flags: {
       ...listFlags,
       node: { value: "NAME", repeats: true, about: "list only the disks of this node" },
-      problems: { about: "leave out the OSDs that are up, in and not nearly full" },
+      problems: { about: "list only OSDs that are down, out, nearly full, slow or worn" },
     },
     examples: [
       ["disks --problems", "find the serial number of a failed disk"],

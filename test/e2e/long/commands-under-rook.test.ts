@@ -100,9 +100,11 @@ describe("the single program under Rook's operator", () => {
       expect(await reader.follow(page, "Use it with Rook")).toMatch(/ok +Rook [^]*host node1/);
     await eventually("they succeed", isDone, { seconds: 60 });
 
+    // the latency of a disk changes with each report
+    const steady = (text: string) => text.replace(/ +(\d+ms|-)(?= +-$)/gm, "");
     for (const command of ["disks", "volumes", "tools ceph osd tree"])
-      expect(await asUser(`jackdaw ${command}`)).toBe(
-        `${await reader.do(`jackdaw ${command} 2>&1`)}exit=0\n`,
+      expect(steady(await asUser(`jackdaw ${command}`))).toBe(
+        steady(`${await reader.do(`jackdaw ${command} 2>&1`)}exit=0\n`),
       );
     expect(await asUser("jackdaw check --operator rook")).toMatch(
       /^ok +Rook [^]*\n0 failed, \d+ warnings?(, 1 unknown)?\nexit=0\n$/,

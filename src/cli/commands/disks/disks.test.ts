@@ -4,7 +4,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { asStored } from "../../../kube/index.ts";
 import { plainScreen } from "../../frame/terminal.ts";
-import { formatDisks, summarizeDisks, unusedDisks, usedDisks } from "./list.ts";
+import { formatDisks, hasProblem, summarizeDisks, unusedDisks, usedDisks } from "./list.ts";
 import { type DiskWorld, observeDisks } from "./observe.ts";
 
 const linesOf = (world: DiskWorld, isWide = false) =>
@@ -97,4 +97,31 @@ test("a thousand OSDs fit in 80 columns, by node, each with the serial number of
   expect(summarizeDisks(usedDisks(world), [])).toBe(
     "1000 OSDs on 100 nodes: 500 down and out, 499 up, 1 up and nearfull",
   );
+});
+
+test("latency and wear have a dash where they are unknown, and make a problem where they are high", () => {
+  const ids = [0, 1, 2, 3, 4];
+  const world = {
+    deployments: [],
+    jobs: [],
+    skips: [],
+    dump: { osds: ids.map((osd) => ({ osd, up: osd === 4 ? 0 : 1, in: 1, state: [] })) },
+    metadata: ids.map((id) => ({ id, bluestore_bdev_devices: "sdb", device_ids: `sdb=S${id}` })),
+    latencies: new Map([
+      [0, 3],
+      [1, 790],
+      [4, 900],
+    ]),
+    devices: [{ devid: "S0", wear_level: 0 }, { devid: "S1" }, { devid: "S2", wear_level: 0.93 }],
+  } as unknown as DiskWorld;
+
+  expect(linesOf(world).map((line) => line.split(/ +/).slice(-2).join(" "))).toEqual([
+    "LATENCY WEAR",
+    "3ms 0%",
+    "790ms -",
+    "- 93%",
+    "- -",
+    "- -",
+  ]);
+  expect(usedDisks(world).map(hasProblem)).toEqual([false, true, true, false, true]);
 });

@@ -1,3 +1,4 @@
+import { wearPercentOf } from "../../../ceph/commands/devices.ts";
 import type { OsdMapEntry, OsdMetadata } from "../../../ceph/commands/osd.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeLabel } from "../../../daemons/labels.ts";
@@ -14,6 +15,7 @@ import { counted } from "../../../text.ts";
 import { printable } from "../../frame/printable.ts";
 import { type Screen, saySize, table } from "../../frame/terminal.ts";
 import type { SkippedDisk } from "../../shared/logs/skipped-devices.ts";
+import { slowFromMs, wornFromPercent } from "../../shared/rules/disks.ts";
 import type { DiskWorld } from "./observe.ts";
 import { skippedDisks } from "./skipped.ts";
 
@@ -40,7 +42,18 @@ export interface UsedDisk {
    * `nearfull`.
    */
   readonly state: readonly string[];
+  /** The mean time of its latest writes; undefined if Ceph has 0, or the OSD is down. */
+  readonly latencyMs: number | undefined;
+  /** The used share of the rated writes of the disk with its data. It can exceed 100. */
+  readonly wearPercent: number | undefined;
 }
+
+const isSlow = (disk: UsedDisk) => (disk.latencyMs ?? 0) >= slowFromMs(disk.class);
+const isWorn = (disk: UsedDisk) => (disk.wearPercent ?? 0) >= wornFromPercent;
+
+/** Whether `--problems` lists it. */
+export const hasProblem = (disk: UsedDisk): boolean =>
+  disk.state.join() !== "up" || isSlow(disk) || isWorn(disk);
 
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -51,6 +64,8 @@ export function usedDisks({
   tree,
   metadata = [],
   use = [],
+  latencies,
+  devices = [],
 }: DiskWorld): UsedDisk[] {
   const byId = <T extends { readonly id: number }>(all: readonly T[]) =>
     new Map(all.map((it) => [it.id, it]));
@@ -59,44 +74,41 @@ export function usedDisks({
   const uses = byId(use);
   const leaves = byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])]);
   const entries = new Map(dump?.osds.map((it) => [it.osd, it]));
+  const wearById = new Map(devices.map((it) => [it.devid, wearPercentOf(it)]));
   const disks = [...new Set([...deployed.keys(), ...entries.keys()])].map((osd): UsedDisk => {
     const placed = deployed.get(osd);
     const report = reports.get(osd);
     const used = uses.get(osd);
     const { bluestore_bdev_devices: data, bluefs_db_devices: database } = report ?? {};
+    const deviceIds = report === undefined ? [] : deviceIdsOf(report);
+    const wear = deviceIds.flatMap((id) => wearById.get(id) ?? []);
     return {
       osd,
       // Kubernetes chooses the node of a portable OSD
       node: placed === undefined || placed.claims?.isPortable ? report?.hostname : placed.hostname,
       device: data || placed?.device.replace(/^\/dev\//, "") || undefined,
       claim: placed?.claims?.names.data,
-      deviceId: report && deviceIdOf(report),
+      deviceId: deviceIds.join(",") || undefined,
       metadataDevice: database === data ? undefined : database || undefined,
       class: leaves.get(osd)?.device_class || placed?.deviceClass || undefined,
       isEncrypted: placed?.isEncrypted === true,
       bytes: (used?.kb ?? 0) * 1024 || Number(report?.bluestore_bdev_size) || undefined,
       usedBytes: used?.kb && used.kb_used !== undefined ? used.kb_used * 1024 : undefined,
       state: stateOf(entries.get(osd)),
+      latencyMs: entries.get(osd)?.up === 1 ? latencies?.get(osd) : undefined,
+      wearPercent: wear.length === 0 ? undefined : Math.max(...wear),
     };
   });
   return disks.sort((a, b) => byName(a.node ?? "", b.node ?? "") || a.osd - b.osd);
 }
 
-function deviceIdOf({
-  device_ids = "",
-  bluestore_bdev_devices = "",
-}: OsdMetadata): string | undefined {
+function deviceIdsOf({ device_ids = "", bluestore_bdev_devices = "" }: OsdMetadata): string[] {
   const ids = new Map(
     device_ids
       .split(",")
       .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
   );
-  return (
-    bluestore_bdev_devices
-      .split(",")
-      .flatMap((name) => ids.get(name) || [])
-      .join(",") || undefined
-  );
+  return bluestore_bdev_devices.split(",").flatMap((name) => ids.get(name) || []);
 }
 
 function stateOf(entry: OsdMapEntry | undefined): string[] {
@@ -165,6 +177,15 @@ export function summarizeDisks(used: readonly UsedDisk[], unused: readonly Skipp
   return `${counted(used.length, "OSD")}${ofOsds}${unused.length === 0 ? "" : `; ${counted(unused.length, "unused device")}`}`;
 }
 
+/** The last columns, with figures that Ceph often lacks. */
+const figureColumns = [
+  { title: "LATENCY", field: "latencyMs", unit: "ms", isHigh: isSlow },
+  { title: "WEAR", field: "wearPercent", unit: "%", isHigh: isWorn },
+] as const;
+
+/** On a narrower screen, a column without any figure leaves its room to the serial numbers. */
+const roomyWidth = 100;
+
 /** The table of OSDs, and that of unused disks. Only a wide one may exceed the screen. */
 export function formatDisks(
   used: readonly UsedDisk[],
@@ -173,6 +194,9 @@ export function formatDisks(
   isWide: boolean,
 ): string {
   const room = isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen;
+  const figures = figureColumns.filter(
+    ({ field }) => room.width >= roomyWidth || used.some((disk) => disk[field] !== undefined),
+  );
   const head = [
     "NODE",
     "DEVICE",
@@ -183,6 +207,7 @@ export function formatDisks(
     "STATE",
     "MODEL AND SERIAL",
     ...(isWide ? ["METADATA", "ENCRYPTED"] : []),
+    ...figures.map(({ title }) => title),
   ];
   const rows = printable(used).map((disk) => {
     const { bytes, usedBytes } = disk;
@@ -199,6 +224,11 @@ export function formatDisks(
       state === "up" ? state : screen.paint("red", state),
       disk.deviceId ?? "-",
       ...(isWide ? [disk.metadataDevice ?? "-", disk.isEncrypted ? "yes" : "no"] : []),
+      ...figures.map(({ field, unit, isHigh }) => {
+        const value = disk[field];
+        const text = value === undefined ? "-" : `${value}${unit}`;
+        return isHigh(disk) ? screen.paint("yellow", text) : text;
+      }),
     ];
   });
   const reasons = printable(unused).map(({ node = "-", device, why, help, needsHelp }) => [
@@ -207,7 +237,9 @@ export function formatDisks(
     needsHelp || isWide ? `${why}; ${help}` : why,
   ]);
   return [
-    ...(used.length === 0 ? [] : [table(head, rows, room, ["OSD", "SIZE", "USE"])]),
+    ...(used.length === 0
+      ? []
+      : [table(head, rows, room, ["OSD", "SIZE", "USE", "LATENCY", "WEAR"])]),
     ...(unused.length === 0 ? [] : [table(["NODE", "UNUSED DEVICE", "WHY"], reasons, room)]),
   ].join("\n");
 }

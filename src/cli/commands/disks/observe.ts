@@ -1,6 +1,12 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import {
+  type CephDevice,
+  commitLatencies,
+  type Latencies,
+  listDevices,
+} from "../../../ceph/commands/devices.ts";
+import {
   type OsdMap,
   type OsdMetadata,
   type OsdTree,
@@ -32,11 +38,13 @@ export interface DiskWorld {
   readonly tree: OsdTree | undefined;
   readonly metadata: readonly OsdMetadata[] | undefined;
   readonly use: readonly OsdUse[] | undefined;
+  readonly latencies: Latencies | undefined;
+  readonly devices: readonly CephDevice[] | undefined;
   readonly silence: string | undefined;
 }
 
 /**
- * Sends three requests to Kubernetes and four to Ceph, however many OSDs there are. Under Rook, it
+ * Sends three requests to Kubernetes and six to Ceph, however many OSDs there are. Under Rook, it
  * also reads a log of each node and claim, or only those of `nodes`.
  */
 export async function observeDisks(
@@ -66,11 +74,26 @@ export async function observeDisks(
     nodes.length === 0 ? jobs : jobs.filter((job) => nodes.includes(boundTo(job) ?? ""));
   const skips = await observeSkips(look, asked, pods);
   // the map must not be older than the Jobs' answers, or a new OSD would look like a removed one
-  const [dump, tree, metadata, use] = await Promise.all([
+  const [dump, tree, metadata, use, latencies, devices] = await Promise.all([
     ask(osdDump),
     ask(osdTree),
     ask(osdMetadata),
     ask(osdUse),
+    ask(commitLatencies),
+    ask(listDevices),
   ]);
-  return { deployments, jobs, pods, skips, gaps: look.gaps, dump, tree, metadata, use, silence };
+  return {
+    deployments,
+    jobs,
+    pods,
+    skips,
+    gaps: look.gaps,
+    dump,
+    tree,
+    metadata,
+    use,
+    latencies,
+    devices,
+    silence,
+  };
 }

@@ -5,12 +5,12 @@ import { version } from "../../../version.ts";
 import type { Io } from "../../frame/command.ts";
 import { formatJson, printable } from "../../frame/printable.ts";
 import { SettingsError, type Switches, type Texts } from "../../frame/read-flags.ts";
-import { screenOf, wrap } from "../../frame/terminal.ts";
+import { plainScreen, screenOf, wrap } from "../../frame/terminal.ts";
 import { reachCeph } from "../../shared/cluster/ceph.ts";
 import { chooseNamespace, refuseExternal } from "../../shared/cluster/clusters.ts";
 import { type Connection, withKubernetes } from "../../shared/cluster/connect.ts";
 import { sayGap } from "../../shared/cluster/look.ts";
-import { formatDisks, summarizeDisks, unusedDisks, usedDisks } from "./list.ts";
+import { formatDisks, hasProblem, summarizeDisks, unusedDisks, usedDisks } from "./list.ts";
 import { type DiskWorld, observeDisks } from "./observe.ts";
 
 type DiskFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"> &
@@ -30,11 +30,14 @@ export function runDisks(flags: DiskFlags, io: Io): Promise<number> {
       );
     const note = (text: string) =>
       io.stderr.write(`${wrap(printable(text), screenOf(io.stderr, io.env).width)}\n`);
-    const listed = flags.problems ? used.filter(({ state }) => state.join() !== "up") : used;
+    const listed = flags.problems ? used.filter(hasProblem) : used;
     if (flags.output === "json") io.print(formatJson({ used: listed, unused }));
     else if (used.length + unused.length > 0 || flags.node.length > 0) {
-      io.print(formatDisks(listed, unused, screenOf(io.stdout, io.env), flags.output === "wide"));
-      // scripts read the rows
+      // Scripts read the rows, so a pipe gets each disk on one line, and no summary.
+      const screen = io.stdout.isTTY
+        ? screenOf(io.stdout, io.env)
+        : { ...plainScreen, width: Number.POSITIVE_INFINITY };
+      io.print(formatDisks(listed, unused, screen, flags.output === "wide"));
       note(summarizeDisks(used, unused));
     } else
       note(

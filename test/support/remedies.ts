@@ -63,7 +63,7 @@ const inspection: readonly Remedy[] = [
   },
   { command: "ceph crash info ID", prints: /"entity_name": "osd\.0"/ },
   { command: "ceph crash archive-all", after: "ceph crash info example", prints: /"archived"/ },
-  // loop devices have no serial number, so Ceph knows no device by itself
+  // loop devices have no SMART data, so Ceph gives none of them a life expectancy
   {
     command: "ceph device ls",
     before: "ceph device set-life-expectancy disk 2099-01-01 2099-02-01",

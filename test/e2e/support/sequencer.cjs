@@ -34,6 +34,7 @@ const alone = [
   "export-alone",
   "health-alone",
   "dashboard-alone",
+  "devices-alone",
   "packed-alone",
   "fencing-alone",
   "gateways",

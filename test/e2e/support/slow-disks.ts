@@ -57,7 +57,8 @@ export async function throttle(
   perSecond: number | "max",
 ): Promise<void> {
   if (!/^loop\d+$/.test(device ?? "")) throw new Error(`${device} is no disk of the test cluster`);
-  const pods = await kubectl(["get", "pods", "-n", namespace, `-lceph-osd-id=${osd}`, "-ojson"]);
+  const selector = `--selector=ceph-osd-id=${osd}`;
+  const pods = await kubectl(["get", "pods", "-n", namespace, selector, "-o", "json"]);
   const [pod] = (JSON.parse(pods) as { items: Pod[] }).items;
   const container = pod?.status?.containerStatuses?.find(({ name }) => name === "osd");
   const id = basename(container?.containerID ?? "none");

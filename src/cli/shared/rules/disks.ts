@@ -6,7 +6,7 @@ import type { Latencies } from "../../../ceph/commands/devices.ts";
 /** The wear from which a disk is near its end. */
 export const wornFromPercent = 90;
 /** How many times as long as its peers a disk must take to get the blame. */
-const slowFactor = 10;
+export const slowFactor = 10;
 /** One commit can make a whole sample, so a disk must be slow in this many. */
 export const neededReadings = 3;
 

@@ -21,6 +21,8 @@ printf 'I:1\\nE:ID_SERIAL=${deviceId}\\n' >/run/udev/data/b$(cat /sys/block/$(ba
 printf '#!/bin/sh\\ncat /tmp/smart.json\\n' >/usr/sbin/smartctl
 ceph config set global osd_pool_default_size 1
 ceph config set global osd_pool_default_pg_autoscale_mode off
+# the mgr's database needs the OSD's classes, which Debian's build does not find from here
+echo "osd_class_dir = $(echo /usr/lib/*/rados-classes)" >>/etc/ceph/ceph.conf
 cd /var/lib/ceph/osd/ceph-0
 ln -s $loop block
 uuid=$(cat /proc/sys/kernel/random/uuid)

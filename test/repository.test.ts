@@ -85,17 +85,17 @@ describe("what a visitor and a tool read of the repository", () => {
   });
 });
 
-/** Anchors of a page, as GitHub derives them from its headings. */
+/** Anchors of a page: those that GitHub derives from its headings, and those of former headings. */
 function anchorsOf(page: string): Set<string> {
-  const headings = withoutCode(textOf(page)).matchAll(/^#+ (.+)$/gm);
-  return new Set(
-    [...headings].map(([, text = ""]) =>
-      text
-        .toLowerCase()
-        .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
-        .replaceAll(" ", "-"),
-    ),
+  const prose = withoutCode(textOf(page));
+  const derived = [...prose.matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) =>
+    text
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
+      .replaceAll(" ", "-"),
   );
+  const former = [...prose.matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id = ""]) => id);
+  return new Set([...derived, ...former]);
 }
 
 const withoutCode = (text: string) => text.replaceAll(/^ *```[\s\S]*?^ *```$/gm, "");

@@ -218,6 +218,7 @@ describe("the embedded cluster, with kubectl", () => {
       "docs/troubleshooting.md",
       "docs/moving-from-rook.md",
       "CHANGELOG.md",
+      "docs/upgrades.md",
     ];
     const commands = pages
       .flatMap((page) => inlineCommands(page, "kubectl"))

@@ -15,7 +15,7 @@ const anyOperator: DeclaredBreak = {
 
 /**
  * Where today's types cannot fit those of a release, mostly because another release contradicts it.
- * The changelog must declare each of these. They change the record instead of excusing an export,
+ * The manual must declare each of these. They change the record instead of excusing an export,
  * so the rest of that export, and all that uses it, is still compared.
  */
 export const declaredBreaks: Readonly<Record<string, readonly DeclaredBreak[]>> = {

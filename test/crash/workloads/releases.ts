@@ -16,7 +16,7 @@ import {
 import { type Restarts, watchRestarts } from "../restarts.ts";
 import type { Workload } from "../workload.ts";
 
-/** The types of daemons that the changelog says restart in the update from a release. */
+/** The types of daemons that the manual says restart in the update from a release. */
 const restartedTypes: Readonly<Record<string, readonly string[]>> = {
   a4ed5eb9: ["mon", "mgr", "osd", "mds", "rgw", "nfs", "rbd-mirror", "fs-mirror"],
 };

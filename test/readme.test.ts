@@ -14,12 +14,14 @@ test("README.md shows lines of the real reconcile, and a test that is compiled a
   expect(tests).toEqual([textOf("src/kinds/ceph-cluster/readme.test.ts")]);
 });
 
-test("README.md deploys with commands of the quick start, which the end-to-end tests run", () => {
+test.each([
+  ["README.md", "Deploy it"],
+  ["docs/volumes.md", "Create a PVC, and mount it in a Pod"],
+  ["docs/volumes.md", "Take and restore a snapshot"],
+])("%s: '%s' has commands of the quick start, which the end-to-end tests run", (page, heading) => {
   const linesOf = (blocks: readonly CommandBlock[]) =>
     blocks.flatMap(({ commands }) => commands.split("\n"));
-  const short = linesOf(
-    commandBlocks("README.md").filter(({ section }) => section === "Deploy it"),
-  );
+  const short = linesOf(commandBlocks(page).filter(({ section }) => section === heading));
 
   expect(short).not.toEqual([]);
   expect(linesOf(commandBlocks("docs/quick-start.md"))).toEqual(expect.arrayContaining(short));

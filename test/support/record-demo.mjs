@@ -1,4 +1,4 @@
-// Records the pictures of README.md: record-demo DEMO.svg STATUS.svg. The first is `make demo` as
+// Records the pictures of the pages: record-demo DEMO.svg STATUS.svg. The first is `make demo` as
 // an animation. The second is what `jackdaw status` says when a node of that demo loses its power.
 import { spawn, spawnSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";

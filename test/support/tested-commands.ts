@@ -7,6 +7,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Try it": "test/e2e/embedded.test.ts", // `make test` is the first step of .ci/run
     "Deploy it": "test/e2e/long/documented-commands.test.ts",
     "Run it without a cluster": "test/e2e/embedded.test.ts",
+  },
+  "CONTRIBUTING.md": {
     "Run it on real Kubernetes": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/quick-start.md": {
@@ -107,6 +109,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Install the operator": "test/e2e/manifests.test.ts",
     "The program": "test/e2e/release.test.ts",
     "The package": "test/e2e/package.test.ts",
+  },
+  "docs/volumes.md": {
     "Encrypted volumes": "test/e2e/csi/volume-kinds.test.ts",
   },
   "docs/with-rook.md": {

@@ -71,7 +71,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   test("README.md: deploy it", async () => {
     const [, install = ""] = commandsOf("README.md", "Deploy it");
     await testCluster.loadImage(testCluster.operatorImage); // this machine has no docker
-    // csi/quick-start.test.ts has the drivers, and the rest of the section
+    // csi/quick-start.test.ts has the drivers
     const withoutDrivers = {
       "npx --no jackdaw manifests": `node '${top}/dist/main.mjs' manifests --no-csi`,
     };
@@ -244,8 +244,8 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     await expect(kubectl(["get", "namespace", namespace])).rejects.toThrow(/not found/);
   });
 
-  test("README.md: make up and make down", async () => {
-    const [, up = ""] = commandsOf("README.md", "Run it on real Kubernetes");
+  test("CONTRIBUTING.md: make up and make down", async () => {
+    const [, up = ""] = commandsOf("CONTRIBUTING.md", "Run it on real Kubernetes");
     expect(up).toMatch(/^make up .*`make down`.*\nmake e2e /);
 
     await run("make", ["-C", top, "up"], { seconds: 600 });

@@ -23,11 +23,11 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/operating.md": {
     "Change a setting": "test/e2e/long/documented-commands.test.ts",
-    "Update Ceph": "test/e2e/long/documented-commands.test.ts",
-    "Update the operator": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
+    "Upgrade Ceph": "test/e2e/long/documented-commands.test.ts",
+    "Upgrade the operator": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
     "Back up": "test/e2e/long/documented-commands.test.ts",
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
-    "Stop or remove the operator": "test/e2e/long/documented-commands.test.ts",
+    "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/shutdown.md": {
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // with mounted volumes: test/e2e/csi/shutdown.test.ts

@@ -95,7 +95,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: update Ceph", async () => {
-    await reader.follow("docs/operating.md", "Update Ceph", { "v20.2.4": "v20.2", NEWER: "v20.2" });
+    await reader.follow("docs/operating.md", "Upgrade Ceph", { "v20.2.4": "v20.2", NEWER: "v20.2" });
 
     const isUpdated = async () => {
       const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-5");
@@ -111,7 +111,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     // update-operator.test.ts has the other steps
     const [, , withFiles = "", rights = ""] = commandsOf(
       "docs/operating.md",
-      "Update the operator",
+      "Upgrade the operator",
     );
 
     const printed = await reader.do(filledIn(withFiles + rights, { ...image, NAMESPACE: "other" }));
@@ -238,7 +238,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     );
     await operator.scale(1);
 
-    await reader.follow("docs/operating.md", "Stop or remove the operator");
+    await reader.follow("docs/operating.md", "Stop or uninstall the operator");
 
     expect(await kubectl(["get", "crd", "-o", "name"])).not.toContain("ceph.rook.io");
     await expect(kubectl(["get", "namespace", namespace])).rejects.toThrow(/not found/);

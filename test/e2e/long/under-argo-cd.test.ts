@@ -163,7 +163,7 @@ describe("the documented Applications under Argo CD", () => {
     ).toEqual(["rook-ceph"]);
     const [destroyData = "", deleteCluster = ""] = commandsOf(
       "docs/operating.md",
-      "Stop or remove the operator",
+      "Stop or uninstall the operator",
     );
     await reader.do(`${destroyData}\n${deleteCluster}`);
     await reader.follow("docs/charts.md", "Uninstall");

@@ -78,7 +78,7 @@ test("the manual's update from the last release ends with the new operator, and 
   const commit = (await typeIn(clone, "git rev-parse --short=12 HEAD")).trim();
   const [build = "", apply = "", , , check = ""] = commandsOf(
     "docs/operating.md",
-    "Update the operator",
+    "Upgrade the operator",
   );
   // as in a user's shell, since the exit code of `status` is about the cluster
   const checked = () => typeIn(clone, `set +o pipefail\n${check}`);

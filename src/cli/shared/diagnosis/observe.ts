@@ -34,13 +34,13 @@ import { type Causes, observeCauses } from "./observe/causes.ts";
 import { type Certificates, observeCertificates } from "./observe/certificates.ts";
 import { type CsiObjects, observeCsi } from "./observe/csi.ts";
 import { type Deletions, observeDeletions } from "./observe/deletions.ts";
+import { type BlockedDrain, observeDrains } from "./observe/drains.ts";
 import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
 import { observeRestarts } from "./observe/restarts.ts";
 import { type DiskSamples, sampleDisks } from "./observe/slow-disks.ts";
 import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
-import { type BlockedDrain, observeDrains } from "./problems/drains.ts";
 import { observeUpdate, type UnfinishedUpdate } from "./rook/unfinished-update.ts";
 
 /**

@@ -4,79 +4,15 @@
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { selects } from "../../../../daemons/pod/label-selector.ts";
-import { boundTo, hasEnded, isReady, readySince } from "../../../../daemons/pod/pods.ts";
-import {
-  apps,
-  closedNodes,
-  type ExhaustedBudget,
-  exhaustedBudgets,
-  lastingMs,
-  remedyForBudget,
-} from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { boundTo } from "../../../../daemons/pod/pods.ts";
+import { apps, remedyForBudget } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../../kinds/index.ts";
-import {
-  type Deployment,
-  type Node,
-  Pod,
-  PodDisruptionBudget,
-  type Stored,
-} from "../../../../kube/index.ts";
+import type { Deployment, Pod, Stored } from "../../../../kube/index.ts";
 import { sayAre, sayObjects } from "../../../../text.ts";
-import { type Look, read } from "../../cluster/look.ts";
 import type { CephAnswer } from "../observe/ask-ceph.ts";
+import type { BlockedDrain } from "../observe/drains.ts";
 import type { Problem } from "../problem.ts";
 import { daemonTopic } from "../topics.ts";
-
-/** A budget for which a drain waits. */
-export interface BlockedDrain extends ExhaustedBudget {
-  /** Its Pods that are not ready, and so use it up. */
-  readonly missing: readonly Stored<Pod>[];
-}
-
-interface Around {
-  readonly nodes: readonly Stored<Node>[];
-  readonly deployments: readonly Stored<Deployment>[];
-  readonly pods: readonly Stored<Pod>[];
-}
-
-/**
- * Costs no request unless a node is cordoned or tainted, and lists all Pods only if a budget allows
- * no eviction.
- */
-export async function observeDrains(
-  look: Look,
-  { nodes, deployments, pods: known }: Around,
-): Promise<BlockedDrain[]> {
-  const { kube, namespace } = look;
-  if (closedNodes(nodes, deployments, known).size === 0) return [];
-  const budgets =
-    (await read(
-      look,
-      kube.list(PodDisruptionBudget, { namespace }),
-      "whether a drain can go on",
-    )) ?? [];
-  if (budgets.every(({ status }) => status?.disruptionsAllowed !== 0)) return [];
-  const pods =
-    (await read(look, kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }))) ?? [];
-  const unready = pods.filter((pod) => !isReady(pod) && !hasEnded(pod));
-  const now = look.clock.now();
-  // every drain uses a budget up for a while, until the Pod runs elsewhere or the operator has made
-  // room
-  const lasts = ({ missing }: BlockedDrain) =>
-    missing.length === 0 || missing.some((pod) => now - readySince(pod) >= lastingMs);
-  return exhaustedBudgets(budgets, { pods, nodes, now })
-    .filter(({ hostnames }) => hostnames.length > 0)
-    .map((budget) => {
-      const selector = budgets.find(({ metadata }) => metadata.name === budget.name)?.spec
-        ?.selector;
-      return {
-        ...budget,
-        missing: unready.filter(({ metadata }) => selects(selector, metadata.labels)),
-      };
-    })
-    .filter(lasts);
-}
 
 const idOf = ({ metadata }: Pod | Deployment) => metadata.labels?.["ceph_daemon_id"] ?? "";
 const typeOf = (pod: Pod) => daemonTypes.find(({ app }) => app === appOf(pod))?.type ?? "Pod";
@@ -122,7 +58,8 @@ export function drainProblems(
     drains,
     deployments,
     ceph,
-  }: Pick<Around, "deployments"> & {
+  }: {
+    readonly deployments: readonly Stored<Deployment>[];
     readonly drains: readonly BlockedDrain[];
     readonly ceph: CephAnswer;
   },

@@ -106,6 +106,25 @@ test("the search finds the code of a problem, and of a health check", () =>
     await page.locator(`a.result[href*="/reference/health-checks.html#"]`).first().waitFor();
   }));
 
+for (const [words, section] of [
+  ["CrashLoopBackOff", "troubleshooting.html#a-pod-is-in-crashloopbackoff"],
+  ["resize PVC", "volumes.html#resize-a-pvc"],
+  ["how do I expand my claims", "volumes.html#resize-a-pvc"],
+  ["upgrade", "operating.html#upgrade-ceph"],
+  ["uninstall", "operating.html#stop-or-uninstall-the-operator"],
+]) {
+  test(`the search for "${words}" has its section among the first three`, () =>
+    withPage({ viewport: desktop }, async (page) => {
+      await page.getByRole("button", { name: "Search" }).click();
+      await page.locator("#localsearch-input").fill(words);
+      const results = page.locator("a.result");
+      await results.first().waitFor();
+
+      const found = await results.evaluateAll((links) => links.map((link) => link.href));
+      assert.ok(found.slice(0, 3).includes(site + section), found.join("\n"));
+    }));
+}
+
 test("a link to a manifest shows that file", () =>
   withPage({ viewport: desktop }, async (page) => {
     await follow(page, "docs/disks.md");

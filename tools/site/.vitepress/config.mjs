@@ -6,21 +6,12 @@ import { checkLinks } from "../check-links.mjs";
 import { markdown } from "../markdown.mjs";
 import { readSidebar } from "../navigation.mjs";
 import { collectPages, top } from "../pages.mjs";
+import { miniSearch } from "../search.mjs";
 
 const base = `/${process.env.SITE_BASE ?? ""}/`.replaceAll(/\/+/g, "/");
 // below this package, because the pages import Vue from its node_modules
 const srcDir = join(top, "tools/site/build/pages");
 collectPages(srcDir);
-
-// VitePress sends the text of these functions to the browser, so they can use nothing from here.
-const miniSearch = {
-  options: {
-    // a code such as OSD_DOWN is one word, and is also found by its parts
-    tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u),
-    processTerm: (word) => [...new Set([word.toLowerCase(), ...word.toLowerCase().split("_")])],
-  },
-  searchOptions: { combineWith: "AND", fuzzy: 0.1, processTerm: (word) => word.toLowerCase() },
-};
 
 export default defineConfig({
   title: "Jackdaw",

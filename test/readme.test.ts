@@ -5,13 +5,14 @@ import { type CommandBlock, commandBlocks } from "./support/command-blocks.ts";
 const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
 test("README.md shows lines of the real reconcile, and a test that is compiled and run", () => {
-  const [excerpt = "", ...tests] = [
+  const [shownTest, excerpt = "no excerpt", ...others] = [
     ...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm),
   ].map(([, code]) => code);
   const reconcile = textOf("src/kinds/ceph-cluster/reconcile.ts").replaceAll(/^ +/gm, "");
 
   expect(excerpt.split("// …\n").filter((piece) => !reconcile.includes(piece))).toEqual([]);
-  expect(tests).toEqual([textOf("src/kinds/ceph-cluster/readme.test.ts")]);
+  expect(shownTest).toBe(textOf("src/kinds/ceph-cluster/readme.test.ts"));
+  expect(others).toEqual([]);
 });
 
 test.each([

@@ -95,7 +95,10 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: update Ceph", async () => {
-    await reader.follow("docs/operating.md", "Upgrade Ceph", { "v20.2.4": "v20.2", NEWER: "v20.2" });
+    await reader.follow("docs/operating.md", "Upgrade Ceph", {
+      "v20.2.4": "v20.2",
+      NEWER: "v20.2",
+    });
 
     const isUpdated = async () => {
       const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-5");

@@ -1,69 +1,19 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import { type Document, parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../src/kube/index.ts";
-import { version } from "../../../src/version.ts";
-import { commandBlocks } from "../../support/command-blocks.ts";
 import { keepDriversOnKernelNode, upWithCsiImages } from "../support/csi-cluster.ts";
-import { csiImages } from "../support/csi-images.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
-import { filledIn, useCephOfNodes } from "../support/reader.ts";
+import { adaptManifests, followerOf } from "../support/quick-start.ts";
 import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { commitWorkingTree, UserFolder } from "../support/user-folder.ts";
 
-/** The registry of the page is the nodes' own store of images, which has the operator already. */
-const placeholders = {
-  "docker ": "true ",
-  "REGISTRY/jackdaw:$TAG": "jackdaw/operator:dev",
-  PACKAGE: `../jackdaw-${version}.tgz`,
-};
-const env = { KUBECONFIG: testCluster.kubeconfig, ...csiImages.gitVariables };
 const slowly = { seconds: 400, everyMs: 3000 };
-
-/** A user who follows the page. Sections that offer a choice take the indexes of their blocks. */
-function followerOf(folder: () => UserFolder) {
-  return async (section: string, chosen?: readonly number[]) => {
-    const all = commandBlocks("docs/quick-start.md").filter((block) => block.section === section);
-    const blocks = all.filter((_, index) => chosen?.includes(index) ?? true);
-    expect(blocks).not.toEqual([]);
-    for (const { commands, printed = "" } of blocks) {
-      const script = `PATH=$PATH:'${testCluster.state}/bin'; exec 2>&1\n${filledIn(commands, placeholders)}`;
-      const output = await folder().do(script, { env, seconds: 900 });
-      for (const part of printed.split(/…|\n/)) expect(output).toContain(part);
-    }
-  };
-}
-
-async function edit(file: string, change: (document: Document) => void): Promise<void> {
-  const documents = parseAllDocuments(await readFile(file, "utf8"));
-  for (const document of documents) change(document);
-  await writeFile(file, documents.map(String).join(""));
-}
-
-/**
- * What the test cluster needs: named disks, a machine with a full disk and Debian's mgr, and
- * applications on the node with a kernel.
- */
-async function adaptManifests(folder: string, cluster: string, storage: object): Promise<void> {
-  await useCephOfNodes(folder);
-  await edit(join(folder, cluster), (document) => {
-    document.setIn(["spec", "storage"], storage);
-    document.setIn(["spec", "cephConfig", "mon", "mon_data_avail_warn"], "1");
-    document.setIn(["spec", "cephConfig", "mgr", "mgr/crash/warn_recent_interval"], "0");
-  });
-  for (const name of ["writer", "reader", "restored"])
-    await edit(join(folder, `quick-start/${name}.yaml`), (document) => {
-      if (document.get("kind") !== "Pod") return;
-      for (const [field, value] of Object.entries(kernelNode.scheduling))
-        document.setIn(["spec", field], value);
-    });
-}
 
 const ways = [
   {

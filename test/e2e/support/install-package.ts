@@ -10,6 +10,7 @@ export async function installPackage(
     | "chromium"
     | "docker-registry"
     | "haproxy"
+    | "ipset"
     | "nginx"
     | "prometheus"
     | "rclone"

@@ -14,10 +14,10 @@ export interface RebootOptions {
   readonly replacesDisks?: readonly number[];
 }
 
-function guest(which: 1 | 2) {
+function guest(which: 1 | 2, linux?: "6.12") {
   const name = which === 1 ? "kernel-node" : "kernel-node2";
   const number = 8 + 2 * which;
-  const env = { KERNEL_NODE: String(which) };
+  const env = { KERNEL_NODE: String(which), ...(linux && { KERNEL_NODE_LINUX: linux }) };
   const linesOf = async (args: readonly string[], seconds = 600) =>
     (await run(script, args, { seconds, env })).split("\n").filter(Boolean);
   return {
@@ -86,6 +86,9 @@ export type Guest = ReturnType<typeof guest>;
 
 /** Like `kernelNode`, for what moves from one kernel to another. */
 export const secondKernelNode: Guest = guest(2);
+
+/** The same node as `kernelNode`, but its `up` boots Linux 6.12. */
+export const olderKernelNode: Guest = guest(1, "6.12");
 
 /**
  * The test cluster's node with a kernel of its own. Its disks are in bays from 0 on, and are given

@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/pr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { commandBlocks } from "../../support/command-blocks.ts";
-import { run } from "./run.ts";
+import { type RunOptions, run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
 /** What a reader puts in the place of a word of the page: `{NEWER: "0.2.0"}`. */
@@ -13,7 +13,7 @@ export type Placeholders = Readonly<Record<string, string>>;
  * manifests and charts.
  */
 export class Reader {
-  private readonly folder: string;
+  readonly folder: string;
 
   private constructor(folder: string) {
     this.folder = folder;
@@ -59,8 +59,9 @@ export class Reader {
    * Runs commands; the first one that fails ends them. Rejects with what it wrote. Gives what all
    * of them printed.
    */
-  do(commands: string): Promise<string> {
+  do(commands: string, options: Pick<RunOptions, "env"> = {}): Promise<string> {
     const env = {
+      ...options.env,
       KUBECONFIG: testCluster.kubeconfig,
       // the tag of the operator's image on the nodes
       TAG: "dev",

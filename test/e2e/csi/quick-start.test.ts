@@ -1,3 +1,5 @@
+// Runs the commands of docs/quick-start.md, section by section.
+
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

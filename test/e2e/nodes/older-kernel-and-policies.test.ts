@@ -5,12 +5,13 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Status } from "../../../src/cli/shared/diagnosis/decide.ts";
+import type { Pod } from "../../../src/kube/index.ts";
 import { keepDriversOnKernelNode } from "../support/csi-cluster.ts";
 import { csiImages } from "../support/csi-images.ts";
 import { eventually } from "../support/eventually.ts";
 import { olderKernelNode as guest } from "../support/kernel-node.ts";
 import { enforcePolicies, requireKubeRouter } from "../support/kube-router.ts";
-import { execInPod, kubectl } from "../support/kubectl.ts";
+import { execInPod, kubectl, listObjects } from "../support/kubectl.ts";
 import {
   type Caller,
   callerIn,
@@ -22,7 +23,7 @@ import {
 import { namespace } from "../support/operator.ts";
 import { probeReport, verdictsOf } from "../support/probe.ts";
 import { adaptManifests, followerOf } from "../support/quick-start.ts";
-import { Reader } from "../support/reader.ts";
+import { filledIn, Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const slowly = { seconds: 400, everyMs: 5000 };
@@ -31,10 +32,16 @@ const nodeNetwork = "198.18.0.0/24";
 const gateways = "-f manifests/examples/object-store.yaml -f manifests/examples/nfs.yaml";
 const bucket = "-f manifests/buckets/class-and-claim.yaml";
 
+const placeholders = {
+  // the reader has the command without the package
+  "npx --no ": "",
+  // this Pod goes early, because its mounts would keep the first keys and the older protocol
+  "delete -f manifests/quick-start/restored": "delete --ignore-not-found -f manifests/quick-start/restored",
+};
+
 let reader: Reader;
-// the reader has the command without the package
 const follow = followerOf(() => ({
-  do: (commands, options) => reader.do(commands.replaceAll("npx --no ", ""), options),
+  do: (commands, options) => reader.do(filledIn(commands, placeholders), options),
 }));
 
 const applyPolicies = (network: string) =>
@@ -78,6 +85,7 @@ describe("the quick start", () => {
     await follow("Start Ceph", [0, 2]);
     await reader.do(
       `sed -i 's/size: 3/{ size: 1, requireSafeReplicaSize: false }/; s/instances: 2/instances: 1/' manifests/examples/object-store.yaml
+       kubectl create rolebinding buckets --clusterrole=rook-ceph-object-bucket --serviceaccount=rook-ceph:rook-ceph-system
        kubectl apply ${gateways} ${bucket}`,
     );
   }
@@ -107,8 +115,8 @@ describe("the quick start", () => {
 
     const { report, faults } = await probe();
 
-    // node1 has the machine's kernel, which cannot mount
-    expect(faults).toEqual(["DriverNotOnNode node1", "KernelModuleMissing node1"]);
+    // node1 has the machine's kernel, which cannot mount, and neither of the two drivers
+    expect(faults).toEqual(["DriverNotOnNode node1", "DriverNotOnNode node1", "KernelModuleMissing node1"]);
     const reachesCeph = { network: "ok", ports: "ok" };
     expect(verdictsOf(report, "node1")).toMatchObject(reachesCeph);
     expect(verdictsOf(report, guest.name)).toMatchObject({
@@ -136,10 +144,10 @@ describe("the quick start", () => {
 });
 
 describe("the policies", () => {
-  const s3 = ["rgw 8080"];
+  const open = ["rgw 8080", "csi-operator 8081"];
   const storage = ["mon 3300", "mon 6789", "mgr 6800+", "osd 6800+", "mds 6800+", "nfs 2049"];
   const metrics = ["mgr 9283", "operator 8080"];
-  const all = [...s3, ...storage, ...metrics];
+  const all = [...open, ...storage, ...metrics];
   const stranger = callerIn("default", "stranger");
   const scraper = callerIn("monitoring", "scraper");
   let listeners: Listener[];
@@ -152,6 +160,9 @@ describe("the policies", () => {
       startCaller(namespace, "neighbor"),
     ]);
     listeners = await listenersOf("mon", "mgr", "osd", "mds", "rgw", "nfs", "operator");
+    // the image of ceph-csi-operator has no program that lists its ports
+    const [csiOperator] = await listObjects<Pod>(namespace, "pods", "control-plane");
+    listeners.push({ name: "csi-operator 8081", host: csiOperator?.status?.podIP ?? "", port: 8081 });
   });
 
   afterAll(async () => {
@@ -160,10 +171,10 @@ describe("the policies", () => {
   });
 
   test.each<[string, Caller, string[]]>([
-    ["a stranger's Pod on the same node", stranger, s3],
-    ["a stranger's Pod on another node", callerIn("default", "far-stranger"), s3],
-    ["a Pod in monitoring", scraper, [...s3, ...metrics]],
-    ["another node", (script) => guest.run(script), [...s3, ...storage]],
+    ["a stranger's Pod on the same node", stranger, open],
+    ["a stranger's Pod on another node", callerIn("default", "far-stranger"), open],
+    ["a Pod in monitoring", scraper, [...open, ...metrics]],
+    ["another node", (script) => guest.run(script), [...open, ...storage]],
     ["the daemons' own node", (script) => testCluster.exec(1, "bash", "-c", script), all],
     ["a Pod in rook-ceph", callerIn(namespace, "neighbor"), all],
   ])("let %s reach exactly what the page says", async (_, caller, expected) => {
@@ -221,21 +232,31 @@ describe("Linux 6.12", () => {
     await reader.do("kubectl apply -f manifests/quick-start/reader.yaml");
   }
 
-  test("keeps its mounts while the daemons get keys and tickets of aes256k, and encryption", async () => {
-    await patchCluster({
-      network: { connections: { encryption: { enabled: true } } },
-      security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
-    });
-    await waitFor("jsonpath={.status.cephx.osd.keyGeneration}=2", cluster);
+  /** Waits until all daemons have restarted with new keys, and Ceph issues tickets of that type. */
+  async function rotateDaemons(keyGeneration: number, keyType: string, more = {}): Promise<void> {
+    const lastToRestart = await kubectl(["get", "-n", namespace, "pods", "-l", "app=rook-ceph-mds", "-o", "name"]);
+    const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration, keyType };
+    await patchCluster({ ...more, security: { cephx: { daemon } } });
+    await waitFor(`jsonpath={.status.cephx.osd.keyGeneration}=${keyGeneration}`, cluster);
+    await waitFor("delete", lastToRestart.replaceAll("\n", " "));
     const dump = ["ceph", `--conf=/var/lib/rook/${namespace}/${namespace}.config`, "mon", "dump"];
     const hasNewTickets = async () =>
-      expect(await execInPod(namespace, "deploy/rook-ceph-operator", dump)).toMatch(
-        /^auth_service_cipher aes256k/m,
-      );
+      expect(await execInPod(namespace, "deploy/rook-ceph-operator", dump)).toContain(`auth_service_cipher ${keyType}\n`);
     await eventually("the tickets have the new type", hasNewTickets, slowly);
     await waitFor("condition=Ready", "cephcluster,cephfilesystem --all");
+  }
 
-    await expectToAppend("before", "before\n");
+  // A new cluster has aes256k from its start, and one that was updated still has aes.
+  test("keeps its mounts while the daemons get encryption, and keys and tickets of aes", async () => {
+    await rotateDaemons(2, "aes", { network: { connections: { encryption: { enabled: true } } } });
+
+    await expectToAppend("one", "one\n");
+  });
+
+  test("keeps its mounts while the daemons get keys and tickets of aes256k", async () => {
+    await rotateDaemons(3, "aes256k");
+
+    await expectToAppend("two", "one\ntwo\n");
   });
 
   test("refuses the drivers' keys of aes256k, and the status names the kernel and the remedy", async () => {
@@ -266,7 +287,7 @@ describe("Linux 6.12", () => {
     await mountWithNewKeys(3, "aes");
     await reader.do("kubectl wait --for=condition=Ready pod/reader --timeout=5m");
 
-    await expectToAppend("after", "before\nafter\n");
+    await expectToAppend("three", "one\ntwo\nthree\n");
     const image = await guest.run("cat /sys/bus/rbd/devices/*/config_info");
     expect(image).toMatch(/name=csi-rbd-node\.3,.*ms_mode=secure/);
     const subvolume = await guest.run("grep ' ceph ' /proc/mounts");

@@ -54,7 +54,8 @@ export const callerIn =
 /** The names of the listeners to which a caller can connect, sorted and each once. */
 export async function reachedBy(caller: Caller, listeners: readonly Listener[]): Promise<string[]> {
   const calls = listeners.map(
-    ({ name, host, port }) => `timeout 8 bash -c ': </dev/tcp/${host}/${port} && echo ${name}' &`,
+    ({ name, host, port }) =>
+      `timeout 8 bash --norc -c ': </dev/tcp/${host}/${port} && echo ${name}' &`,
   );
   const printed = await caller(`{ ${calls.join("\n")} wait; } | sort -u`);
   return printed.split("\n").filter(Boolean).sort();

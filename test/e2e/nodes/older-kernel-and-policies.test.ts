@@ -36,7 +36,8 @@ const placeholders = {
   // the reader has the command without the package
   "npx --no ": "",
   // this Pod goes early, because its mounts would keep the first keys and the older protocol
-  "delete -f manifests/quick-start/restored": "delete --ignore-not-found -f manifests/quick-start/restored",
+  "delete -f manifests/quick-start/restored":
+    "delete --ignore-not-found -f manifests/quick-start/restored",
 };
 
 let reader: Reader;
@@ -116,7 +117,11 @@ describe("the quick start", () => {
     const { report, faults } = await probe();
 
     // node1 has the machine's kernel, which cannot mount, and neither of the two drivers
-    expect(faults).toEqual(["DriverNotOnNode node1", "DriverNotOnNode node1", "KernelModuleMissing node1"]);
+    expect(faults).toEqual([
+      "DriverNotOnNode node1",
+      "DriverNotOnNode node1",
+      "KernelModuleMissing node1",
+    ]);
     const reachesCeph = { network: "ok", ports: "ok" };
     expect(verdictsOf(report, "node1")).toMatchObject(reachesCeph);
     expect(verdictsOf(report, guest.name)).toMatchObject({
@@ -162,7 +167,11 @@ describe("the policies", () => {
     listeners = await listenersOf("mon", "mgr", "osd", "mds", "rgw", "nfs", "operator");
     // the image of ceph-csi-operator has no program that lists its ports
     const [csiOperator] = await listObjects<Pod>(namespace, "pods", "control-plane");
-    listeners.push({ name: "csi-operator 8081", host: csiOperator?.status?.podIP ?? "", port: 8081 });
+    listeners.push({
+      name: "csi-operator 8081",
+      host: csiOperator?.status?.podIP ?? "",
+      port: 8081,
+    });
   });
 
   afterAll(async () => {
@@ -196,7 +205,7 @@ describe("the policies", () => {
     const { report, faults } = await probe("--no-volumes", `--node=${guest.name}`);
 
     expect(faults).toEqual([expect.stringMatching(/^PortBlocked .*kernel-node/)]);
-    expect(JSON.stringify(report.problems)).toContain("NetworkPolicy rook-ceph-daemons");
+    expect(JSON.stringify(report.problems)).toMatch(/rook-ceph-daemons.* may shut out the nodes/);
   });
 
   test("are all that stops a stranger", async () => {
@@ -234,14 +243,25 @@ describe("Linux 6.12", () => {
 
   /** Waits until all daemons have restarted with new keys, and Ceph issues tickets of that type. */
   async function rotateDaemons(keyGeneration: number, keyType: string, more = {}): Promise<void> {
-    const lastToRestart = await kubectl(["get", "-n", namespace, "pods", "-l", "app=rook-ceph-mds", "-o", "name"]);
+    const lastToRestart = await kubectl([
+      "get",
+      "-n",
+      namespace,
+      "pods",
+      "-l",
+      "app=rook-ceph-mds",
+      "-o",
+      "name",
+    ]);
     const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration, keyType };
     await patchCluster({ ...more, security: { cephx: { daemon } } });
     await waitFor(`jsonpath={.status.cephx.osd.keyGeneration}=${keyGeneration}`, cluster);
     await waitFor("delete", lastToRestart.replaceAll("\n", " "));
     const dump = ["ceph", `--conf=/var/lib/rook/${namespace}/${namespace}.config`, "mon", "dump"];
     const hasNewTickets = async () =>
-      expect(await execInPod(namespace, "deploy/rook-ceph-operator", dump)).toContain(`auth_service_cipher ${keyType}\n`);
+      expect(await execInPod(namespace, "deploy/rook-ceph-operator", dump)).toContain(
+        `auth_service_cipher ${keyType}\n`,
+      );
     await eventually("the tickets have the new type", hasNewTickets, slowly);
     await waitFor("condition=Ready", "cephcluster,cephfilesystem --all");
   }

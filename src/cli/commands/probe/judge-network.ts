@@ -54,12 +54,18 @@ function weightOf({ spec, ports }: Plan, calls: readonly { readonly caller: Call
   return { severity: "warning", detail } as const;
 }
 
+/** A policy knows a host only by its address, so what stops these calls also stops the kernel. */
+const missesCephFromHost = ({ from, ports }: Called) =>
+  from.network === "host" && ports.some(isBlocked);
+
 function helpIfStopped(
   plan: Plan,
   calls: readonly (PeerCall | PortCall)[],
   mayBeStopped: PolicyTest,
 ): Advice[] {
-  return calls.every((call) => mayBeStopped(call.caller.from, call)) ? helpWithPolicies(plan) : [];
+  if (!calls.every((call) => mayBeStopped(call.caller.from, call))) return [];
+  const stopsKernels = calls.some(({ caller }) => missesCephFromHost(caller));
+  return helpWithPolicies(plan, stopsKernels);
 }
 
 /**

@@ -36,8 +36,10 @@ export function policyTestFor({ cephNetworks }: Plan, { calls }: NodeFacts): Pol
 }
 
 /** The first steps of a remedy, for calls that a policy can have stopped. */
-export function helpWithPolicies({ policies }: Plan): Advice[] {
-  const effect = "may stop only the probe, whose Pods have the label app=jackdaw-probe";
+export function helpWithPolicies({ policies }: Plan, stopsKernels: boolean): Advice[] {
+  const effect = stopsKernels
+    ? "may shut out the nodes, whose volumes then hang; admit the nodes' addresses to Ceph's ports"
+    : "may stop only the probe, whose Pods have the label app=jackdaw-probe";
   const ofPlugin = advise(
     `if your CNI plugin has its own policies, as with Cilium or Calico, check them: they ${effect}`,
   );

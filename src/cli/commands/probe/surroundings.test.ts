@@ -69,6 +69,22 @@ describe("a policy", () => {
     });
   });
 
+  test.each([
+    ["the nodes", true, "may shut out the nodes, whose volumes then hang"],
+    ["the Pods", false, "may stop only the probe"],
+  ])("that keeps %s from the daemons is named with its effect", async (_, isOfHosts, effect) => {
+    const { report, kube, around } = await probeScene();
+    const { apiVersion, kind } = NetworkPolicy;
+    const spec = { podSelector: { matchLabels: { app: "rook-ceph-mon" } } };
+    await kube.create(NetworkPolicy, { apiVersion, kind, metadata: keyOf("mons"), spec });
+    around.reach = (_from, to, pod) =>
+      to.daemon === "mon.a" && Boolean(pod?.spec?.hostNetwork) === isOfHosts ? timedOut : {};
+
+    const [step] = stepsOf(await report(onlyNodes));
+
+    expect(step?.text).toContain(`NetworkPolicy mons ${effect}`);
+  });
+
   test("of the CNI plugin is the first suspect if all calls fail", async () => {
     const { report, around } = await probeScene();
     around.reach = () => unreached;
@@ -76,7 +92,10 @@ describe("a policy", () => {
     const { problems } = await report(onlyNodes);
 
     const firstSteps = new Set(problems.map(({ remedy }) => remedy[0]?.text));
-    expect([...firstSteps]).toEqual([expect.stringContaining("Cilium or Calico")]);
+    expect([...firstSteps]).toEqual([
+      expect.stringMatching(/Cilium or Calico.* only the probe/),
+      expect.stringMatching(/Cilium or Calico.* shut out the nodes/),
+    ]);
   });
 });
 

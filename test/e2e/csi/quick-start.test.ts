@@ -1,5 +1,3 @@
-// Runs the commands of docs/quick-start.md, section by section.
-
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,7 +29,7 @@ const ways = [
 describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) => {
   let root: string;
   let folder: UserFolder;
-  const follow = followerOf(() => folder);
+  const follow = followerOf("docs/quick-start.md", () => folder);
 
   beforeAll(async () => {
     root = await mkdtemp(join(tmpdir(), "jackdaw-quick-start-"));

@@ -41,7 +41,7 @@ const placeholders = {
 };
 
 let reader: Reader;
-const follow = followerOf(() => ({
+const follow = followerOf("docs/quick-start.md", () => ({
   do: (commands, options) => reader.do(filledIn(commands, placeholders), options),
 }));
 

@@ -21,9 +21,9 @@ const placeholders = {
 const env = { KUBECONFIG: testCluster.kubeconfig, ...csiImages.gitVariables };
 
 /** A user who follows the page. Sections that offer a choice take the indexes of their blocks. */
-export function followerOf(folder: () => Pick<UserFolder, "do">) {
+export function followerOf(page: string, folder: () => Pick<UserFolder, "do">) {
   return async (section: string, chosen?: readonly number[]) => {
-    const all = commandBlocks("docs/quick-start.md").filter((block) => block.section === section);
+    const all = commandBlocks(page).filter((block) => block.section === section);
     const blocks = all.filter((_, index) => chosen?.includes(index) ?? true);
     expect(blocks).not.toEqual([]);
     for (const { commands, printed = "" } of blocks) {

@@ -142,7 +142,15 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Before you start": "test/e2e/long/documented-commands.test.ts",
     Move: "test/e2e/long/documented-commands.test.ts",
     "Move Helm releases": "test/e2e/charts.test.ts", // from a release of Rook's: test/e2e/long/chart-from-rook.test.ts
+    "Pin the images": "test/e2e/support/flux-move.ts",
     "Go back": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/moving-with-flux.md": {
+    "1. Pin the images, and turn off the wait": "test/e2e/support/flux-move.ts",
+    "2. Stop the operator": "test/e2e/support/flux-move.ts",
+    "3. Change the charts": "test/e2e/support/flux-move.ts",
+    "4. Start the operator": "test/e2e/support/flux-move.ts",
+    "Go back": "test/e2e/long/under-flux-from-rook.test.ts",
   },
   "docs/security.md": {
     "Give a tenant buckets": "test/e2e/long/security-alone.test.ts",

@@ -52,6 +52,7 @@ const alone = [
   "rgw-alone",
   "slow-daemons-alone",
   "under-argo-cd-alone",
+  "under-flux-alone",
   "volumes-alone",
   "zones-and-topics-alone",
 ];

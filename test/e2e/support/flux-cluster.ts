@@ -1,0 +1,33 @@
+import { existsSync } from "node:fs";
+import { smallClusterValues } from "./csi-cluster.ts";
+import { csiImages } from "./csi-images.ts";
+import { testCluster } from "./test-cluster.ts";
+
+/** Flux waits for the Deployments of the operator's release, so ceph-csi-operator must run. */
+const csiOperator = csiImages.archives.find((file) => file.includes("/ceph-csi-operator-")) ?? "";
+if (!existsSync(csiOperator))
+  throw new Error(`${csiOperator} is missing; give CSI_IMAGES as for make e2e-csi`);
+
+/**
+ * Starts Kubernetes with a disk on each node, and with the images of the operator's release. Gives
+ * values of the cluster's chart for a small Ceph on these disks, with a mon on each node. The
+ * drivers get their Pods, but not their images.
+ */
+export async function upForFlux(count: number) {
+  await testCluster.up(count);
+  const nodes = [];
+  for (let node = 1; node <= count; node++)
+    nodes.push({ name: `node${node}`, devices: [{ name: await testCluster.addDisk(node) }] });
+  for (const tar of [testCluster.operatorImage, csiOperator]) await testCluster.loadImage(tar);
+  const storage = { useAllNodes: false, useAllDevices: false, deviceFilter: null, nodes };
+  const values = await smallClusterValues(storage);
+  const cephConfig = {
+    global: { ...values.cephClusterSpec.cephConfig.global, osd_pool_default_size: String(count) },
+  };
+  return {
+    ...values,
+    cephClusterSpec: { ...values.cephClusterSpec, mon: { count }, cephConfig },
+    cephFileSystems: [],
+    cephObjectStores: [],
+  };
+}

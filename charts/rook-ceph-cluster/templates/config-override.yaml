@@ -1,7 +1,8 @@
 {{- include "common.readValues" . }}
 {{- $text := .Values.configOverride | default "" }}
 {{- /* Helm does not delete a kept ConfigMap, so the chart empties it when a user removes the value. */}}
-{{- $isKept := and .Values.keepStorage (include "common.isOfRelease" (list . (lookup "v1" "ConfigMap" .Release.Namespace "rook-config-override"))) }}
+{{- $live := lookup "v1" "ConfigMap" .Release.Namespace "rook-config-override" }}
+{{- $isKept := and (include "common.isOfRelease" (list . $live)) (eq (dig "metadata" "annotations" "helm.sh/resource-policy" "" $live) "keep") }}
 {{- if or $text $isKept }}
 {{- /* A block, as in Rook's chart, because any other text would restart the daemons; but quoted if YAML would not read it as one block. */}}
 {{- $block := print "|" (nindent 4 $text) }}

@@ -271,6 +271,7 @@ describe("the operator of the chart rook-ceph", () => {
   test.each([
     { repository: "ghcr.io/rook/ceph" },
     { repository: "rook/ceph", tag: "master" },
+    { repository: "registry-1.docker.io/rook/ceph" },
     { repository: "mirror.example.com/rook/ceph", tag: "v1.20.6@sha256:12" },
   ])("cannot be Rook's, as with the image %j", async (image) => {
     await expect(containerWith({ image })).rejects.toThrow(

@@ -131,7 +131,13 @@ describe("a cluster that Flux has installed with Rook's charts", () => {
 
   test("moves to Jackdaw by four commits, with the same versions, objects and data", async () => {
     const pods = namesOf(await podsOf(daemons));
-    for (const step of ["pin", "stop", "change"] as const) await follow(step);
+    await follow("pin");
+    await follow("stop");
+    await flux.edit("HelmRelease", clusterRelease, { spec: { postRenderers: null } });
+    await follow("change");
+    // Flux's health check waits until an operator has seen the new generation
+    const { metadata, status } = await readCephCluster();
+    expect(status?.observedGeneration).toBeLessThan(metadata.generation ?? 0);
     expect(namesOf(await podsOf(daemons))).toEqual(pods);
     await follow("start");
 

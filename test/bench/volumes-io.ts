@@ -7,6 +7,7 @@ import type { Ceph, CephCommand } from "../../src/ceph/ceph.ts";
 import { decideLoad } from "../../src/cli/commands/volumes/decide-load.ts";
 import { explainLoad, formatLoad } from "../../src/cli/commands/volumes/explain-load.ts";
 import { volumeRows } from "../../src/cli/commands/volumes/list.ts";
+import { mountPlaces } from "../../src/cli/commands/volumes/mount-places.ts";
 import { observeVolumes } from "../../src/cli/commands/volumes/observe.ts";
 import { observeLoad } from "../../src/cli/commands/volumes/observe-load.ts";
 import { plainScreen } from "../../src/cli/frame/terminal.ts";
@@ -68,8 +69,14 @@ function commandFor(claims: number): () => Promise<void> {
   return async () => {
     const clock = createVirtualClock();
     const ceph = cephWith(images, subvolumes, busyCeph(scene, clock));
-    const rows = volumeRows(await observeVolumes(kube, ceph, "rook-ceph"), []);
-    const load = decideLoad(rows, await runToEnd(clock, observeLoad(kube, ceph, rows, clock)));
+    const inventory = await observeVolumes(kube, ceph, "rook-ceph");
+    const rows = volumeRows(inventory, []);
+    const places = mountPlaces(rows, inventory.volumes);
+    const load = decideLoad(
+      rows,
+      places,
+      await runToEnd(clock, observeLoad(kube, ceph, rows, places, clock)),
+    );
     formatLoad(load.volumes, plainScreen, true);
     explainLoad(load);
     assert.deepEqual([load.volumes.length, load.failures, load.others], [claims, [], []]);

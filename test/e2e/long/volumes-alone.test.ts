@@ -15,6 +15,7 @@ import {
 } from "../../../src/ceph/exec/script-call.ts";
 import { decideLoad } from "../../../src/cli/commands/volumes/decide-load.ts";
 import { type VolumeRow, volumeRows } from "../../../src/cli/commands/volumes/list.ts";
+import { mountPlaces } from "../../../src/cli/commands/volumes/mount-places.ts";
 import { formatPlace, observeVolumes } from "../../../src/cli/commands/volumes/observe.ts";
 import { observeLoad } from "../../../src/cli/commands/volumes/observe-load.ts";
 import { measureVolumes } from "../../../src/cli/commands/volumes/usage.ts";
@@ -263,8 +264,14 @@ describe.each([
 });
 
 describe("the load", () => {
-  const loadOf = async (ceph: Ceph, rows: readonly VolumeRow[]) =>
-    decideLoad(rows, await observeLoad(emptyKubernetes, ceph, rows, systemClock));
+  const loadOf = async (ceph: Ceph, rows: readonly VolumeRow[]) => {
+    const places = mountPlaces(rows, []);
+    return decideLoad(
+      rows,
+      places,
+      await observeLoad(emptyKubernetes, ceph, rows, places, systemClock),
+    );
+  };
   const expectNear = (measured: number | undefined, sent: number) => {
     expect(measured).toBeGreaterThan(0.75 * sent);
     expect(measured).toBeLessThan(1.25 * sent);

@@ -7,6 +7,7 @@ import { orUndefined, unlessAbsent } from "../../../ceph/or-undefined.ts";
 import { parseClient } from "../../../csi/observe/client-addresses.ts";
 import { imageOf, isDriver } from "../../../csi/observe/volumes.ts";
 import type { PersistentVolume, Stored } from "../../../kube/index.ts";
+import { mountedFolderOf } from "../../shared/cluster/volumes.ts";
 import type { SeenCluster } from "./observe.ts";
 
 /** A watcher of an image, a session with an MDS, or a session with a mon. */
@@ -73,10 +74,7 @@ async function watchersOf(ceph: Ceph, { profiles, volumes }: SeenCluster): Promi
 
 async function mountsOf(ceph: Ceph, cluster: SeenCluster): Promise<Client[]> {
   const attributesOf = ({ spec }: PersistentVolume) => spec?.csi?.volumeAttributes ?? {};
-  const isAt = (root: string) => (volume: PersistentVolume) => {
-    const { subvolumePath, rootPath } = attributesOf(volume);
-    return (subvolumePath ?? rootPath)?.replace(/(.)\/+$/, "$1") === root;
-  };
+  const isAt = (root: string) => (volume: PersistentVolume) => mountedFolderOf(volume) === root;
   const shared = cluster.volumes.filter(({ spec }) => isDriver(spec?.csi?.driver ?? "", "cephfs"));
   const clients: Client[] = [];
   for (const { mdsmap } of (await fsDump(ceph)).filesystems) {

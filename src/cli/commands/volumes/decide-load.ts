@@ -6,13 +6,20 @@ import { hasEnded } from "../../../daemons/pod/pods.ts";
 import type { Pod, Stored } from "../../../kube/index.ts";
 import { known } from "../../shared/cluster/fact.ts";
 import type { Located } from "../../shared/cluster/volumes.ts";
-import type { VolumeRow } from "./list.ts";
-import { formatPlace, subvolumeAt } from "./observe.ts";
+import { placeOf, type VolumeRow } from "./list.ts";
+import type { MountPlaces } from "./mount-places.ts";
+import { formatPlace } from "./observe.ts";
 import type { BusyImages, LoadFacts, Samples } from "./observe-load.ts";
 import { combine, type Rates, ratesOf, wasReset, weightOf } from "./rates.ts";
 
 /** Why a volume has no figures. With `SilentClient`, it may have those of its other clients. */
-export type Gap = "NoAnswer" | "NotFound" | "NotAmongBusiest" | "CountersReset" | "SilentClient";
+export type Gap =
+  | "NoAnswer"
+  | "NotFound"
+  | "ThroughNfs"
+  | "NotAmongBusiest"
+  | "CountersReset"
+  | "SilentClient";
 
 interface Measurement {
   readonly io: Rates | null;
@@ -27,11 +34,11 @@ export interface LoadRow extends VolumeRow, Measurement {
 export interface Load {
   /** The busiest first, and those without figures last. */
   readonly volumes: readonly LoadRow[];
-  /** Images and mounted folders that have had requests and are no volume, the busiest first. */
+  /** Images and mounted folders that are no volume and not known to be idle, the busiest first. */
   readonly others: readonly {
     readonly type: Located["type"];
     readonly place: string;
-    readonly io: Rates;
+    readonly io: Rates | null;
   }[];
   readonly failures: readonly {
     readonly source: Located["type"] | "pods";
@@ -56,16 +63,28 @@ const zero: Readonly<IoCounters> = {
 const unmeasured = (ioGap: Gap): Measurement => ({ io: null, ioGap });
 
 /** Joins the samples and the Pods to the rows. A volume counts as idle only on evidence. */
-export function decideLoad(rows: readonly VolumeRow[], facts: LoadFacts): Load {
+export function decideLoad(
+  rows: readonly VolumeRow[],
+  places: MountPlaces,
+  facts: LoadFacts,
+): Load {
   const images = "value" in facts.images ? surveyImages(facts.images.value) : undefined;
   const filesystems = new Map<string, Survey>();
   for (const [name, mounts] of facts.mounts)
-    if ("value" in mounts) filesystems.set(name, surveyMounts(name, mounts.value));
-  const measurementOf = ({ type, parent = "", group = "", name }: VolumeRow): Measurement => {
-    if (name === undefined) return unmeasured("NotFound");
-    const survey = type === "rbd" ? images : filesystems.get(parent);
+    if ("value" in mounts)
+      filesystems.set(
+        name,
+        surveyMounts(mounts.value, (root) => places.ofMount(name, root)),
+      );
+  const measurementOf = (row: VolumeRow): Measurement => {
+    const mounted = places.ofVolumes.get(row);
+    const place = mounted?.place ?? placeOf(row);
+    if (place === undefined) return unmeasured("NotFound");
+    const survey = mounted ? filesystems.get(mounted.filesystem) : images;
     if (survey === undefined) return unmeasured("NoAnswer");
-    return survey.byPlace.get(formatPlace({ parent, group, name })) ?? survey.otherwise;
+    // an NFS server may serve all its exports from one mount of the whole file system
+    const otherwise = mounted?.isNfs ? unmeasured("ThroughNfs") : survey.otherwise;
+    return survey.byPlace.get(place) ?? otherwise;
   };
   const podsOf = podFinder(known(facts.pods));
   const volumes = rows.map((row) => ({ ...row, pods: podsOf(row), ...measurementOf(row) }));
@@ -75,7 +94,7 @@ export function decideLoad(rows: readonly VolumeRow[], facts: LoadFacts): Load {
   const others = surveys.flatMap(({ type, byPlace }) =>
     [...byPlace]
       .filter(([, measurement]) => !ofVolumes.has(measurement))
-      .flatMap(([place, { io }]) => (io && weightOf(io) > 0 ? { type, place, io } : [])),
+      .flatMap(([place, { io }]) => (weightOf(io) === 0 ? [] : { type, place, io })),
   );
   return {
     volumes: busiestFirst(volumes),
@@ -116,22 +135,19 @@ function surveyImages(samples: Samples<BusyImages>): Survey {
   return { type: "rbd", byPlace, otherwise };
 }
 
-function surveyMounts(filesystem: string, samples: Samples<readonly CountedMount[]>): Survey {
+function surveyMounts(
+  samples: Samples<readonly CountedMount[]>,
+  placeAt: (root: string) => string,
+): Survey {
   const indexed = samples.map(({ atMs, seen }) => ({
     atMs,
     seen: new Map(seen.map((mount) => [mount.id, mount])),
   }));
   const all = new Map(indexed.flatMap(({ seen }) => [...seen]));
   const byPlace = new Map<string, Measurement>();
-  for (const [place, mounts] of Map.groupBy(all.values(), ({ root }) => placeOf(filesystem, root)))
+  for (const [place, mounts] of Map.groupBy(all.values(), ({ root }) => placeAt(root)))
     byPlace.set(place, sumOfClients(mounts.map(({ id }) => ratesOfClient(id, indexed))));
   return { type: "cephfs", byPlace, otherwise: sumOfClients([]) };
-}
-
-/** The subvolume that contains a mounted folder, or else `filesystem:/folder`. */
-function placeOf(filesystem: string, root: string): string {
-  const subvolume = subvolumeAt(root);
-  return subvolume ? formatPlace({ parent: filesystem, ...subvolume }) : `${filesystem}:${root}`;
 }
 
 /** A client's counters are zero before it mounts, and stay as they are after it unmounts. */

@@ -6,8 +6,7 @@ import { printable } from "../../frame/printable.ts";
 import { type Screen, sayMs, saySize, table } from "../../frame/terminal.ts";
 import type { Gap, Load, LoadRow } from "./decide-load.ts";
 import type { Finding } from "./explain.ts";
-import { sayFirst } from "./list.ts";
-import { formatPlace } from "./observe.ts";
+import { placeOf, sayFirst } from "./list.ts";
 import { combine, type Rate, type Rates, weightOf } from "./rates.ts";
 
 /**
@@ -24,7 +23,7 @@ export function formatLoad(rows: readonly LoadRow[], screen: Screen, isWide: boo
     sayVolume(row),
     sayPods(row, isWide),
     ...(row.io === null ? figures.map(() => "?") : figuresOf(row.io, isWide)),
-    ...(isWide ? [row.nodes.join(",") || "-", row.type ?? "-", sayPlace(row) ?? "-"] : []),
+    ...(isWide ? [row.nodes.join(",") || "-", row.type ?? "-", placeOf(row) ?? "-"] : []),
   ]);
   const page = isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen;
   return table(["CLAIM", "PODS", ...figures, ...more], cells, page, figures);
@@ -43,11 +42,8 @@ const sayBytes = ({ bytesPerSecond }: Rate) => `${saySize(bytesPerSecond)}/s`;
 const sayRequests = ({ requestsPerSecond: rate }: Rate) =>
   `${rate < 1 ? Number(rate.toPrecision(1)) : Math.round(rate)}/s`;
 
-const sayPlace = ({ parent = "", group = "", name }: LoadRow) =>
-  name === undefined ? undefined : formatPlace({ parent, group, name });
-
 function sayVolume(row: LoadRow): string {
-  const name = row.claim ?? row.persistentVolume ?? sayPlace(row) ?? "-";
+  const name = row.claim ?? row.persistentVolume ?? placeOf(row) ?? "-";
   return row.state === "Bound" ? name : `${name} (${row.state})`;
 }
 
@@ -59,6 +55,7 @@ function sayPods({ pods }: LoadRow, isWide: boolean): string {
 const gaps: Readonly<Record<Gap, string>> = {
   NoAnswer: "Ceph gave no counters",
   NotFound: "the command found no image or subvolume",
+  ThroughNfs: "an NFS server counts all its exports together",
   NotAmongBusiest: `Ceph reports only the ${imagesInAnswer} busiest images`,
   CountersReset: "the mgr began to count anew; run the command again",
   SilentClient:
@@ -71,8 +68,9 @@ const mostOthers = 10;
 /** The number of idle volumes, the load outside the volumes, and what was not measured. */
 export function explainLoad({ volumes, others, failures }: Load): Finding[] {
   const idle = volumes.filter(({ io }) => weightOf(io) === 0).length;
-  const outside = others.slice(0, mostOthers).map(({ place, io: { read, write } }) => {
-    const all = combine([read, write]);
+  const outside = others.slice(0, mostOthers).map(({ place, io }) => {
+    if (io === null) return `${place}: not measured`;
+    const all = combine([io.read, io.write]);
     return `${place}: ${sayRequests(all)}, ${sayBytes(all)}`;
   });
   if (others.length > mostOthers) outside.push(`${others.length - mostOthers} more`);
@@ -85,7 +83,10 @@ export function explainLoad({ volumes, others, failures }: Load): Finding[] {
     { text: "Not measured:", items: missing },
     { text: "The command could not read:", items: failures.map(sayFailure) },
   ];
-  const idleness = { text: `${counted(idle, "volume")} had no reads or writes.`, items: [] };
+  const idleness = {
+    text: `Ceph counted no finished reads or writes for ${counted(idle, "volume")}.`,
+    items: [],
+  };
   return [...(idle === 0 ? [] : [idleness]), ...lists.filter(({ items }) => items.length > 0)];
 }
 

@@ -84,18 +84,23 @@ export function volumeRows(
  * part of its UUID, and the nodes after the first are counted.
  */
 export function cellsOf(row: VolumeRow, screen: Screen, isWide: boolean): string[] {
-  const { claim = "-", parent = "", group = "", name, bytes, nodes, state } = row;
+  const { claim = "-", name, bytes, nodes, state } = row;
   const size = bytes === undefined ? "-" : saySize(bytes);
   const shown =
     state === "Bound" ? state : screen.paint(state === "Missing" ? "red" : "yellow", state);
   if (isWide) {
-    const place = name === undefined ? "-" : formatPlace({ parent, group, name });
+    const place = placeOf(row) ?? "-";
     const more = [row.type ?? "-", row.persistentVolume ?? "-", row.storageClass || "-"];
     return [claim, place, size, nodes.join(",") || "-", shown, ...more];
   }
   const short =
     name !== undefined && uuidIn(name) !== undefined ? `${name.slice(0, -28)}…` : (name ?? "-");
   return [claim, short, size, sayFirst(nodes), shown];
+}
+
+/** The whole name of its image or subvolume; undefined if Ceph shows none. */
+export function placeOf({ parent = "", group = "", name }: VolumeRow): string | undefined {
+  return name === undefined ? undefined : formatPlace({ parent, group, name });
 }
 
 /** `-`, `a`, or `a +2`. */

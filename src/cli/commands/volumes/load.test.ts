@@ -3,13 +3,14 @@ import { type BusyScene, busyCeph, runToEnd } from "../../../../test/support/bus
 import type { Ceph, CephCommand } from "../../../ceph/ceph.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { imageCounters } from "../../../ceph/commands/io-counters.ts";
-import type { StoredReader } from "../../../kube/index.ts";
+import type { PersistentVolume, Stored, StoredReader } from "../../../kube/index.ts";
 import { createVirtualClock } from "../../../simkube/virtual-clock.ts";
 import type { Io } from "../../frame/command.ts";
 import { plainScreen } from "../../frame/terminal.ts";
 import { decideLoad, isIncomplete } from "./decide-load.ts";
 import { explainLoad, formatLoad } from "./explain-load.ts";
 import type { VolumeRow } from "./list.ts";
+import { mountPlaces } from "./mount-places.ts";
 import { observeLoad } from "./observe-load.ts";
 import { runVolumes } from "./run.ts";
 
@@ -36,7 +37,7 @@ const pods = [
   podOf("web-a", "files"),
 ];
 
-function worldOf(scene: BusyScene) {
+function worldOf(scene: BusyScene, volumes: readonly Stored<PersistentVolume>[] = []) {
   const clock = createVirtualClock(0);
   const ceph = busyCeph(scene, clock);
   const kube = { list: async (): Promise<object[]> => pods } as unknown as StoredReader;
@@ -44,8 +45,12 @@ function worldOf(scene: BusyScene) {
     rows: readonly VolumeRow[],
     command: (command: CephCommand) => Promise<unknown> = (asked) => ceph.command(asked),
   ) => {
-    const facts = await runToEnd(clock, observeLoad(kube, { command } as Ceph, rows, clock));
-    const load = decideLoad(rows, facts);
+    const places = mountPlaces(rows, volumes);
+    const facts = await runToEnd(
+      clock,
+      observeLoad(kube, { command } as Ceph, rows, places, clock),
+    );
+    const load = decideLoad(rows, places, facts);
     const notes = explainLoad(load).flatMap(({ text, items }) => [text, ...items]);
     const writes = load.volumes.map(({ io }) => io?.write.requestsPerSecond);
     return { ...load, facts, notes, writes, isIncomplete: isIncomplete(load) };
@@ -83,7 +88,7 @@ test("the busiest claim comes first, by requests and bytes, with its Pods", asyn
     /1 ms +4 ms +- +rbd +images\/db\napps\/files +web-a,web-b [^]*\napps\/idle +- +0\/s/,
   );
   expect(load.notes).toEqual([
-    "1 volume had no reads or writes.",
+    "Ceph counted no finished reads or writes for 1 volume.",
     "Requests outside these volumes:",
     "fs:/: 3/s, 3 MiB/s",
     "images/csi-snap-1: 2/s, 8 KiB/s",
@@ -190,14 +195,63 @@ test.each([
 
 test("a Released volume has no Pods, and Pods that cannot be read are unknown", async () => {
   const { volumes, facts } = await worldOf({}).measure([{ ...db, state: "Released" }]);
-  const refused = decideLoad([db], { ...facts, pods: { failure: "you may not list pods" } });
+  const refused = decideLoad([db], mountPlaces([db], []), {
+    ...facts,
+    pods: { failure: "you may not list pods" },
+  });
 
   expect(formatLoad(volumes, plainScreen, true)).toMatch(/apps\/db \(Released\) +- /);
   expect(formatLoad(refused.volumes, plainScreen, true)).toMatch(/apps\/db +\? /);
   expect(explainLoad(refused).at(-1)?.items).toEqual(["the Pods: you may not list pods"]);
 });
 
-test("a static volume outside the subvolumes does not count as idle", async () => {
+describe("a volume of CephFS", () => {
+  const { name: _, parent: __, ...withoutSubvolume } = files;
+  const volumeOf = (name: string, attributes: Record<string, string>, type = "cephfs") => {
+    const volumeAttributes: Record<string, string> = { fsName: "fs", ...attributes };
+    const csi = { driver: `rook-ceph.${type}.csi.ceph.com`, volumeHandle: name, volumeAttributes };
+    return { metadata: { name }, spec: { csi } } as Stored<PersistentVolume>;
+  };
+
+  test.each([
+    ["from a snapshot", withoutSubvolume, "subvolumePath", "/volumes/csi/files/"],
+    ["for a folder of a subvolume", files, "rootPath", `${root}/logs`],
+    ["for a folder outside the subvolumes", withoutSubvolume, "rootPath", "/media"],
+  ])("%s has its own figures", async (_what, row, key, folder) => {
+    const second = volumeOf("second", { [key]: folder, staticVolume: String(key === "rootPath") });
+    const mounts = [
+      { root, writes: 1 },
+      { root: folder, reads: 50 },
+    ];
+    const { measure } = worldOf({ mounts }, [volumeOf("files", { subvolumePath: root }), second]);
+
+    const { volumes, notes } = await measure([files, { ...row, persistentVolume: "second" }]);
+
+    expect(volumes).toMatchObject([
+      { persistentVolume: "second", io: { read: { requestsPerSecond: 50 } } },
+      { io: { read: { requestsPerSecond: 0 }, write: { requestsPerSecond: 1 } } },
+    ]);
+    expect(notes).toEqual([]);
+  });
+
+  test("behind NFS does not count as idle, and a silent mount of no volume is named", async () => {
+    const mounts = [
+      { root: "/", writes: 8 },
+      { root: "/old", reportsFrom: Infinity },
+    ];
+    const exported = volumeOf("files", { subvolumePath: root }, "nfs");
+
+    expect((await worldOf({ mounts }, [exported]).measure([files])).notes).toEqual([
+      "Requests outside these volumes:",
+      "fs:/: 8/s, 32 KiB/s",
+      "fs:/old: not measured",
+      "Not measured:",
+      "apps/files: an NFS server counts all its exports together",
+    ]);
+  });
+});
+
+test("a volume whose folder is unknown does not count as idle", async () => {
   const { name: _, ...folder } = files;
 
   const { volumes } = await worldOf({}).measure([folder]);

@@ -21,6 +21,7 @@ import {
 import { type Fact, see } from "../../shared/cluster/fact.ts";
 import { poll } from "../../shared/waiting/poll.ts";
 import type { VolumeRow } from "./list.ts";
+import type { MountPlaces } from "./mount-places.ts";
 
 /** Answers to the same question, each with the time of its arrival. The oldest comes first. */
 export type Samples<T> = readonly { readonly atMs: number; readonly seen: T }[];
@@ -54,11 +55,11 @@ export async function observeLoad(
   kube: StoredReader,
   ceph: Ceph,
   rows: readonly VolumeRow[],
+  places: MountPlaces,
   clock: Clock,
 ): Promise<LoadFacts> {
   const hasImages = rows.some(({ type }) => type === "rbd");
-  const subvolumes = rows.filter(({ type }) => type === "cephfs");
-  const filesystems = new Set(subvolumes.flatMap(({ parent }) => parent ?? []));
+  const filesystems = new Set([...places.ofVolumes.values()].map(({ filesystem }) => filesystem));
   const sampleMounts = async (filesystem: string) => {
     const samples = takeSamples(clock, mountSampling, () => mountCounters(ceph, filesystem));
     return [filesystem, await samples.then((value) => ({ value }), asFailure)] as const;

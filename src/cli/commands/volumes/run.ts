@@ -27,6 +27,7 @@ import {
 import { explainLoad, formatLoad } from "./explain-load.ts";
 import { explainUsage, formatUsage } from "./explain-usage.ts";
 import { formatVolumes, type VolumeRow, volumeRows } from "./list.ts";
+import { mountPlaces } from "./mount-places.ts";
 import { type Inventory, observeVolumes } from "./observe.ts";
 import { observeLoad } from "./observe-load.ts";
 import { progressOn } from "./progress.ts";
@@ -115,7 +116,7 @@ export function runVolumes(
     ]);
     const rows = volumeRows(inventory, attachments);
     if (flags.io) {
-      const load = await measureLoad(kube, ceph, rows, io);
+      const load = await measureLoad(kube, ceph, rows, inventory, io);
       return printLoad(load, inventory, { io, namespace, output: flags.output });
     }
     const measured = flags.usage
@@ -156,17 +157,19 @@ async function measureLoad(
   kube: StoredReader,
   ceph: Ceph,
   rows: readonly VolumeRow[],
+  { volumes }: Inventory,
   io: Io,
 ): Promise<Load> {
+  const places = mountPlaces(rows, volumes);
   const clock = systemClock;
   const { show, end } = progressOn(io.stderr, () => clock.now());
   const began = clock.now();
   const ticker = setInterval(() => {
     const seconds = Math.round((clock.now() - began) / 1000);
-    show(`Counting reads and writes: ${seconds} s of about 20 s`);
+    show(`Counting reads and writes: ${seconds} s${seconds <= 25 ? " of about 20 s" : ""}`);
   }, 100);
   try {
-    return decideLoad(rows, await observeLoad(kube, ceph, rows, clock));
+    return decideLoad(rows, places, await observeLoad(kube, ceph, rows, places, clock));
   } finally {
     clearInterval(ticker);
     end();

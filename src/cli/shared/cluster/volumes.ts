@@ -26,6 +26,14 @@ export function parentIdOf({ spec }: PersistentVolume): number | undefined {
   return id === undefined ? undefined : Number.parseInt(id, 16);
 }
 
+/** The folder of CephFS that nodes mount for a volume, without a final slash. */
+export function mountedFolderOf({ spec }: PersistentVolume): string | undefined {
+  const { staticVolume, subvolumePath, rootPath } = spec?.csi?.volumeAttributes ?? {};
+  // a static volume that was copied from a dynamic one has both
+  const path = staticVolume === "true" ? (rootPath ?? subvolumePath) : (subvolumePath ?? rootPath);
+  return path?.replace(/(.)\/+$/, "$1");
+}
+
 /** The images in all RADOS namespaces of a replicated pool, without those in the trash. */
 export async function listImages(ceph: Ceph, pool: string): Promise<Located[]> {
   const inNamespace = async (namespace: string) =>

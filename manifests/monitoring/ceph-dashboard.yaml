@@ -6,6 +6,9 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    # Flux would take Grafana's variables for its own
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph.json: |
     {

@@ -6,6 +6,8 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph-osds.json: |
     {"uid":"jackdaw-ceph-osds","title":"Ceph: OSDs","tags":["ceph"],"schemaVersion":39,"refresh":"30s","time":{"from":"now-6h","to":"now"},"links":[{"type":"dashboards","tags":["ceph"],"title":"Ceph","asDropdown":true,"keepTime":true}],"templating":{"list":[{"name":"datasource","label":"Data source","type":"datasource","query":"prometheus"},{"name":"cluster","label":"Cluster","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_health_status, cluster)","refId":"cluster"},"refresh":2,"sort":3},{"name":"item","label":"OSD","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_osd_up{cluster=\"$cluster\"}, ceph_daemon)","refId":"item"},"refresh":2,"sort":3,"multi":true,"includeAll":true,"allValue":".*","current":{"text":"All","value":"$__all"}}]},"panels":[
@@ -26,6 +28,8 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph-pools.json: |
     {"uid":"jackdaw-ceph-pools","title":"Ceph: Pools","tags":["ceph"],"schemaVersion":39,"refresh":"30s","time":{"from":"now-6h","to":"now"},"links":[{"type":"dashboards","tags":["ceph"],"title":"Ceph","asDropdown":true,"keepTime":true}],"templating":{"list":[{"name":"datasource","label":"Data source","type":"datasource","query":"prometheus"},{"name":"cluster","label":"Cluster","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_health_status, cluster)","refId":"cluster"},"refresh":2,"sort":3},{"name":"item","label":"Pool","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_pool_metadata{cluster=\"$cluster\"}, name)","refId":"item"},"refresh":2,"sort":3,"multi":true,"includeAll":true,"allValue":".*","current":{"text":"All","value":"$__all"}}]},"panels":[
@@ -46,6 +50,8 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph-rgws.json: |
     {"uid":"jackdaw-ceph-rgws","title":"Ceph: Object gateways","tags":["ceph"],"schemaVersion":39,"refresh":"30s","time":{"from":"now-6h","to":"now"},"links":[{"type":"dashboards","tags":["ceph"],"title":"Ceph","asDropdown":true,"keepTime":true}],"templating":{"list":[{"name":"datasource","label":"Data source","type":"datasource","query":"prometheus"},{"name":"cluster","label":"Cluster","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_health_status, cluster)","refId":"cluster"},"refresh":2,"sort":3},{"name":"item","label":"RGW","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_rgw_req{cluster=\"$cluster\"}, instance_id)","refId":"item"},"refresh":2,"sort":3,"multi":true,"includeAll":true,"allValue":".*","current":{"text":"All","value":"$__all"}}]},"panels":[
@@ -62,6 +68,8 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph-mdss.json: |
     {"uid":"jackdaw-ceph-mdss","title":"Ceph: Metadata servers","tags":["ceph"],"schemaVersion":39,"refresh":"30s","time":{"from":"now-6h","to":"now"},"links":[{"type":"dashboards","tags":["ceph"],"title":"Ceph","asDropdown":true,"keepTime":true}],"templating":{"list":[{"name":"datasource","label":"Data source","type":"datasource","query":"prometheus"},{"name":"cluster","label":"Cluster","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_health_status, cluster)","refId":"cluster"},"refresh":2,"sort":3},{"name":"item","label":"MDS","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_mds_metadata{cluster=\"$cluster\"}, ceph_daemon)","refId":"item"},"refresh":2,"sort":3,"multi":true,"includeAll":true,"allValue":".*","current":{"text":"All","value":"$__all"}}]},"panels":[
@@ -80,6 +88,8 @@ metadata:
   namespace: rook-ceph
   labels:
     grafana_dashboard: "1"
+  annotations:
+    kustomize.toolkit.fluxcd.io/substitute: disabled
 data:
   ceph-mirroring.json: |
     {"uid":"jackdaw-ceph-mirroring","title":"Ceph: Mirroring","tags":["ceph"],"schemaVersion":39,"refresh":"30s","time":{"from":"now-6h","to":"now"},"links":[{"type":"dashboards","tags":["ceph"],"title":"Ceph","asDropdown":true,"keepTime":true}],"templating":{"list":[{"name":"datasource","label":"Data source","type":"datasource","query":"prometheus"},{"name":"cluster","label":"Cluster","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_health_status, cluster)","refId":"cluster"},"refresh":2,"sort":3},{"name":"item","label":"Pool","type":"query","datasource":{"type":"prometheus","uid":"${datasource}"},"query":{"query":"label_values(ceph_rbd_mirror_snapshot_image_local_timestamp{cluster=\"$cluster\"}, pool)","refId":"item"},"refresh":2,"sort":3,"multi":true,"includeAll":true,"allValue":".*","current":{"text":"All","value":"$__all"}}]},"panels":[

@@ -43,11 +43,12 @@ metadata:
     prometheus: rook-prometheus
     role: alert-rules
 spec:
+  # An AlertmanagerConfig gets only the alerts of its own namespace. So where no series has that label, `label_replace` adds the operator's.
   groups:
     - name: operator
       rules:
         - alert: JackdawNoLeader
-          expr: absent(leader_election_master_status{name="rook-ceph-operator"} == 1)
+          expr: label_replace(absent(leader_election_master_status{name="rook-ceph-operator"} == 1), "namespace", "rook-ceph", "", "")
           for: 5m
           labels:
             severity: critical
@@ -55,7 +56,7 @@ spec:
             summary: No Ceph operator is working
             description: Ceph continues, but lost mons are not replaced, and changes of specs have no effect. Check that the Pod with the label `app=rook-ceph-operator` runs, and look for errors about its Lease in its log. Prometheus may also have lost the operator; see its page of targets. With `JACKDAW_SERVE_METRICS=false`, this alert always fires.
         - alert: JackdawPassesFailing
-          expr: sum by (controller) (rate(controller_runtime_reconcile_errors_total{job="rook-ceph-operator"}[10m])) > 0
+          expr: sum by (namespace, controller) (rate(controller_runtime_reconcile_errors_total{job="rook-ceph-operator"}[10m])) > 0
           for: 30m
           labels:
             severity: warning
@@ -63,7 +64,7 @@ spec:
             summary: The operator's passes for the kind {{ $labels.controller }} keep failing
             description: The operator retries, but some objects do not progress. Their messages and the operator's log contain the error.
         - alert: JackdawPassStuck
-          expr: max by (controller) (workqueue_longest_running_processor_seconds{job="rook-ceph-operator"}) > 180
+          expr: max by (namespace, controller) (workqueue_longest_running_processor_seconds{job="rook-ceph-operator"}) > 180
           for: 5m
           labels:
             severity: warning
@@ -71,20 +72,22 @@ spec:
             summary: A pass of the operator for the kind {{ $labels.controller }} does not end
             description: Kubernetes should have restarted the operator because of its failing liveness probe. Delete its Pod, and please report the bug with its log.
         - alert: JackdawBug
-          expr: sum by (controller) (increase(controller_runtime_reconcile_panics_total{job="rook-ceph-operator"}[1h])) > 0
+          expr: sum by (namespace, controller) (increase(controller_runtime_reconcile_panics_total{job="rook-ceph-operator"}[1h])) > 0
           labels:
             severity: warning
           annotations:
             summary: A pass of the operator for the kind {{ $labels.controller }} failed because of a bug
             description: Please report it with the error in the operator's log. The operator retries, and continues with other objects.
         - alert: JackdawCacheNotFollowing
-          expr: min by (kind, namespace) (jackdaw_cache_following) == 0
+          expr: |-
+            min by (kind, namespace) (jackdaw_cache_following{namespace!=""}) == 0
+            or label_replace(min by (kind) (jackdaw_cache_following{namespace=""}) == 0, "namespace", "rook-ceph", "", "")
           for: 10m
           labels:
             severity: warning
           annotations:
             summary: The operator does not see changes of the kind {{ $labels.kind }}
-            description: It decides by old objects, or waits. The operator's log names the missing permission or CRD; apply `manifests/crds.yaml` and `manifests/common.yaml` of its release. If the alert has the label `namespace`, see `docs/reference/rights.md`.
+            description: It decides by old objects, or waits. The operator's log names the missing permission or CRD; apply `manifests/crds.yaml` and `manifests/common.yaml` of its release. If the alert's `namespace` is not the operator's, see `docs/reference/rights.md`.
         - alert: JackdawObjectNotReady
           expr: max by (kind, namespace, name) (jackdaw_object_not_ready_seconds) > 3600
           labels:
@@ -93,7 +96,7 @@ spec:
             summary: "{{ $labels.kind }} {{ $labels.name }} in namespace {{ $labels.namespace }} has not been Ready for {{ humanizeDuration $value }}"
             description: The column MESSAGE of `kubectl get` says why, and what to do. Large updates also take longer than an hour. If the object has the label `ceph.rook.io/do-not-reconcile`, the operator ignores it; remove the label when your maintenance is over.
         - alert: JackdawFencedNodeNeedsReboot
-          expr: max by (node) (jackdaw_fenced_node_needs_reboot) == 1
+          expr: max by (namespace, node) (jackdaw_fenced_node_needs_reboot) == 1
           for: 2m
           labels:
             severity: critical

@@ -1,3 +1,5 @@
+import { labelsIn } from "./scrape.ts";
+
 /**
  * Series and their values, one a minute, in the notation of promtool: `1x5` is a 1 and five more.
  */
@@ -7,7 +9,10 @@ export type SeriesValues = Readonly<Record<string, string>>;
 export interface AlertCase {
   readonly fires: SeriesValues;
   readonly silent: SeriesValues;
-  /** The labels that the alert has besides those of its rule. */
+  /**
+   * The labels that the alert has besides those of its rule. Every alert must have a `namespace`,
+   * which defaults to rook-ceph here.
+   */
   readonly labels: Readonly<Record<string, string>>;
   /** What the templates of its texts print for `$value`, if they use it. */
   readonly value?: string;
@@ -22,14 +27,17 @@ export type AlertCases = Readonly<Record<string, AlertCase | readonly AlertCase[
 
 /**
  * Adds labels to the names of series, as Prometheus adds those of the target to what it scrapes.
+ * A series keeps a label of its own, as with `honorLabels`.
  */
 export function withLabels(
   labels: Readonly<Record<string, string>>,
   series: SeriesValues,
 ): SeriesValues {
-  const added = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
   const entries = Object.entries(series).map(([name, values]) => {
     const [, metric = "", own = ""] = /^([\w:]+)(?:\{(.*)\})?$/.exec(name) ?? [];
+    const added = Object.entries(labels)
+      .filter(([label]) => !labelsIn(name).includes(label))
+      .map(([label, value]) => `${label}="${value}"`);
     return [`${metric}{${[...(own === "" ? [] : [own]), ...added].join(",")}}`, values] as const;
   });
   return Object.fromEntries(entries);

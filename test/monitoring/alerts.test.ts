@@ -4,7 +4,7 @@ import { parseDuration } from "../../src/api/shared/duration.ts";
 import type { AlertCase, SeriesValues } from "./alert-case.ts";
 import { withRemedies } from "./alert-remedies.ts";
 import { cephCases } from "./ceph-cases.ts";
-import { type AlertRule, alertsOf } from "./manifests.ts";
+import { type AlertRule, alertsOf, recordsOf } from "./manifests.ts";
 import { operatorCases } from "./operator-cases.ts";
 import { describeWithPromtool, promtool } from "./promtool.ts";
 
@@ -12,6 +12,7 @@ const sets = [
   { name: "prometheus-ceph-rules", cases: cephCases },
   { name: "rook-ceph-operator-rules", cases: operatorCases },
 ];
+const records = sets.flatMap(({ name }) => recordsOf(name));
 
 /**
  * A text of the alert, with its templates filled in. @throws if a template names a label that the
@@ -57,17 +58,21 @@ function testsOf(rule: AlertRule, alertCase: AlertCase): object[] {
   const annotations = Object.fromEntries(
     Object.entries(rule.annotations).map(([name, text]) => [name, filledIn(text, alertCase)]),
   );
-  const alert = { exp_labels: { ...rule.labels, ...labels }, exp_annotations: annotations };
+  const alert = {
+    exp_labels: { namespace: "rook-ceph", ...rule.labels, ...labels },
+    exp_annotations: annotations,
+  };
   return [
     unitTest(rule, fires, every, { ...(wait > 0 ? { [wait - 1]: [] } : {}), [after]: [alert] }),
     unitTest(rule, silent, every, { [after]: [] }),
   ];
 }
 
-/** The files for promtool: the rule alone, which saves time, and its tests. */
+/** The files for promtool: only the rules that an alert needs, to save time, and its tests. */
 function filesOf(rule: AlertRule, cases: readonly AlertCase[]): Readonly<Record<string, unknown>> {
+  const needed = records.filter(({ record }) => rule.expr.includes(record));
   return {
-    [`${rule.alert}.rule.yaml`]: { groups: [{ name: "tested", rules: [rule] }] },
+    [`${rule.alert}.rule.yaml`]: { groups: [{ name: "tested", rules: [...needed, rule] }] },
     [`${rule.alert}.yaml`]: {
       rule_files: [`${rule.alert}.rule.yaml`],
       evaluation_interval: `${cases[0]?.every ?? 1}m`,

@@ -1,3 +1,4 @@
+import { slowFactor, slowFromMs } from "../../src/cli/shared/rules/disks.ts";
 import { type AlertCase, type AlertCases, type SeriesValues, withLabels } from "./alert-case.ts";
 
 const cluster = "rook-ceph";
@@ -32,8 +33,9 @@ const fromExporter = (series: SeriesValues): SeriesValues =>
     series,
   );
 
+const nodeExporter = { namespace: "monitoring", job: "node-exporter" };
 const fromNode = (node: number, series: SeriesValues): SeriesValues =>
-  withLabels({ job: "node-exporter", instance: `node${node}` }, series);
+  withLabels({ ...nodeExporter, instance: `node${node}` }, series);
 
 /** An alert that fires while a health check is active. Ceph keeps reporting inactive ones, as 0. */
 const healthCheck = (name: string, labels: AlertCase["labels"] = {}): AlertCase => {
@@ -187,6 +189,75 @@ function pgs(...counts: readonly string[]): SeriesValues {
   );
 }
 
+/** OSDs of one class that are up, with these latencies: a number stays, and a text is a series. */
+function disks(deviceClass: string, ...latencies: readonly (number | string)[]): SeriesValues {
+  const values = latencies.map((ms) => (typeof ms === "number" ? `${ms}x30` : ms));
+  return {
+    ...classes(...values.map(() => deviceClass)),
+    ...fromMgr(osds(...values.map(() => one))),
+    ...fromBothMgrs(each("ceph_osd_commit_latency_ms", values, "osd.")),
+  };
+}
+
+const firstIsSlow = (deviceClass: string, ms: number) => ({
+  labels: { cluster, ceph_daemon: "osd.0", device_class: deviceClass },
+  value: String(ms),
+});
+
+/** The limits are those of `jackdaw status`. */
+function casesAtLimits(deviceClass: string): AlertCase[] {
+  const limit = slowFromMs(deviceClass);
+  const high = limit * slowFactor;
+  return [
+    {
+      fires: disks(deviceClass, limit, 2, 3),
+      silent: disks(deviceClass, limit - 1, 2, 3),
+      ...firstIsSlow(deviceClass, limit),
+    },
+    {
+      fires: disks(deviceClass, high, limit - 1),
+      // all disks are slow
+      silent: disks(deviceClass, high, limit),
+      ...firstIsSlow(deviceClass, high),
+    },
+  ];
+}
+
+const ofDisks: AlertCases = {
+  CephOSDDiskSlow: [
+    ...["ssd", "nvme", "hdd", "archive"].flatMap(casesAtLimits),
+    {
+      fires: disks("ssd", 21 * slowFactor, 21, 21),
+      silent: disks("ssd", 21 * slowFactor - 1, 21, 21),
+      ...firstIsSlow("ssd", 21 * slowFactor),
+    },
+    {
+      // at least half of the other disks must be fast
+      fires: disks("ssd", 551, 90, 90, 16, 16),
+      silent: disks("ssd", 551, 90, 90, 16),
+      ...firstIsSlow("ssd", 551),
+    },
+    {
+      // a zero speaks neither for nor against a disk
+      fires: disks("ssd", "790 0 0 ".repeat(10).trim(), 3, 0),
+      silent: disks("ssd", 790, 0, 0),
+      ...firstIsSlow("ssd", 790),
+    },
+    ...[
+      // one slow write of an idle disk
+      disks("ssd", "790 0x30", 3),
+      // the OSD is down
+      { ...disks("ssd", 790, 3), ...fromMgr(osds(zero)) },
+      // the fast disk is of another class
+      {
+        ...classes("hdd", "ssd"),
+        ...fromMgr(osds(one, one)),
+        ...fromMgr(each("ceph_osd_commit_latency_ms", ["790x30", "3x30"], "osd.")),
+      },
+    ].map((silent) => ({ fires: disks("ssd", 790, 3), silent, ...firstIsSlow("ssd", 790) })),
+  ],
+};
+
 const ofPools: AlertCases = {
   CephPGsInactive: {
     fires: fromBothMgrs({ ...pool, 'ceph_pg_active{pool_id="2"}': "30x200" }),
@@ -214,7 +285,7 @@ const ofPools: AlertCases = {
 const collected = 'ceph_prometheus_collect_duration_seconds_count{method="get_health"}';
 
 const fromExternalMgr = (series: SeriesValues): SeriesValues =>
-  withLabels({ cluster, job: "rook-ceph-mgr-external" }, series);
+  withLabels({ cluster, namespace: "rook-ceph", job: "rook-ceph-mgr-external" }, series);
 
 const ofScrapes: AlertCases = {
   CephMgrPrometheusModuleInactive: [
@@ -300,7 +371,7 @@ const interfaceOf = (node: number, mtu: number): SeriesValues =>
     'node_network_up{device="eth0"}': one,
   });
 
-const eth0 = { instance: "node1", device: "eth0" };
+const eth0 = { namespace: "monitoring", instance: "node1", device: "eth0" };
 const root = { device: "/dev/sda1", fstype: "ext4", mountpoint: "/" };
 
 const ofNodes: AlertCases = {
@@ -319,7 +390,7 @@ const ofNodes: AlertCases = {
         node_filesystem_size_bytes: "100x200",
       }),
     ),
-    labels: { ...root, job: "node-exporter", instance: "node1" },
+    labels: { ...root, ...nodeExporter, instance: "node1" },
     value: "4.0",
   },
   CephNodeNetworkPacketDrops: {
@@ -348,13 +419,13 @@ const ofNodes: AlertCases = {
         { node_bonding_slaves: "2x200", node_bonding_active: "2x200" },
       ),
     ),
-    labels: { master: "bond0", job: "node-exporter", instance: "node1" },
+    labels: { master: "bond0", ...nodeExporter, instance: "node1" },
     value: "1",
   },
   CephNodeDiskspaceWarning: {
     fires: fromNode(1, withLabels(root, { node_filesystem_avail_bytes: "1000-10x200" })),
     silent: fromNode(1, withLabels(root, { node_filesystem_avail_bytes: "1000-1x200" })),
-    labels: { ...root, job: "node-exporter", instance: "node1" },
+    labels: { ...root, ...nodeExporter, instance: "node1" },
     every: 60,
     after: 50 * 60,
   },
@@ -368,7 +439,8 @@ const ofNodes: AlertCases = {
 
 const image = { pool: "images", image: "disk" };
 const snapshots = (remote: string, local: string) =>
-  fromExporter(
+  withLabels(
+    { cluster, namespace: "of-rados", job: "rook-ceph-exporter" },
     withLabels(image, {
       ceph_rbd_mirror_snapshot_image_remote_timestamp: remote,
       ceph_rbd_mirror_snapshot_image_local_timestamp: local,
@@ -438,6 +510,7 @@ const ofVolumes: AlertCases = {
 export const cephCases: AlertCases = {
   ...fromHealthChecks,
   ...ofDaemons,
+  ...ofDisks,
   ...ofPools,
   ...ofScrapes,
   ...ofNodes,

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "@jest/globals";
 import { cephCases } from "./ceph-cases.ts";
 import { queriesOf } from "./dashboards.ts";
-import { alertsOf } from "./manifests.ts";
+import { rulesOf, scrapedMetricsOf } from "./manifests.ts";
 import { mirrorCounters } from "./mirror-counters.ts";
 import { healthChecksIn, metricsIn } from "./promql.ts";
 import { describeWithPromtool } from "./promtool.ts";
 import { constantSeries, emptyAmong, firingAmong } from "./query-tests.ts";
 import { labelsIn, recordedScrape, samplesOf } from "./scrape.ts";
 
-const rules = alertsOf("prometheus-ceph-rules");
+const rules = rulesOf("prometheus-ceph-rules");
 const queries = queriesOf("jackdaw-ceph");
 const ofParts = ["osds", "pools", "rgws", "mdss", "mirroring"].flatMap((part) =>
   queriesOf(`jackdaw-ceph-${part}`),
@@ -46,7 +46,7 @@ describe.each(["18.2.7", "20.2.4"])("with the metrics of Ceph %s", (release) => 
   );
 
   test("alerts use only metrics that exist", () => {
-    const used = rules.flatMap(({ expr }) => metricsIn(expr));
+    const used = scrapedMetricsOf("prometheus-ceph-rules");
     expect(used.length).toBeGreaterThan(60);
     expect(used.filter((metric) => !labels.has(metric))).toEqual([]);
   });

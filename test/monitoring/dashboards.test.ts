@@ -36,6 +36,12 @@ describe.each(dashboardMaps.map((map) => [map.metadata.name ?? "", map] as const
       expect(map.metadata.labels).toEqual({ grafana_dashboard: "1" });
     });
 
+    test("keeps Flux from substituting Grafana's variables", () => {
+      expect(map.metadata.annotations).toEqual({
+        "kustomize.toolkit.fluxcd.io/substitute": "disabled",
+      });
+    });
+
     test("has a title, an id of its own and a query for each panel, and no panel covers another", () => {
       expect(
         panels.filter(

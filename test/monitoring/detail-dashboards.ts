@@ -275,6 +275,8 @@ export function dashboardFiles(): Readonly<Record<string, string>> {
       "  namespace: rook-ceph",
       "  labels:",
       '    grafana_dashboard: "1"',
+      "  annotations:",
+      "    kustomize.toolkit.fluxcd.io/substitute: disabled",
       "data:",
       `  ceph-${board.name}.json: |`,
       ...linesOf(board).map((line) => `    ${line}`),

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../src/kube/object.ts";
+import { metricsIn } from "./promql.ts";
 
 /** One alert of a PrometheusRule. */
 export interface AlertRule {
@@ -11,9 +12,17 @@ export interface AlertRule {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
+/** A rule whose results Prometheus stores as the metric `record`. */
+interface RecordingRule {
+  readonly record: string;
+  readonly expr: string;
+}
+
+export type Rule = AlertRule | RecordingRule;
+
 interface PrometheusRule extends KubeObject {
   readonly spec: {
-    readonly groups: readonly { readonly name: string; readonly rules: readonly AlertRule[] }[];
+    readonly groups: readonly { readonly name: string; readonly rules: readonly Rule[] }[];
   };
 }
 
@@ -28,7 +37,21 @@ export const monitoringObjects: readonly KubeObject[] = readdirSync(folder).flat
 );
 
 /** The alerts of a PrometheusRule in manifests/monitoring, in their order. */
-export function alertsOf(name: string): readonly AlertRule[] {
+export const alertsOf = (name: string) => rulesOf(name).filter((rule) => "alert" in rule);
+
+/** The recording rules of a PrometheusRule in manifests/monitoring. */
+export const recordsOf = (name: string) => rulesOf(name).filter((rule) => "record" in rule);
+
+/** The metrics that Prometheus must scrape for the rules of a PrometheusRule. */
+export function scrapedMetricsOf(name: string): string[] {
+  const recorded = recordsOf(name).map(({ record }) => record);
+  return rulesOf(name)
+    .flatMap(({ expr }) => metricsIn(expr))
+    .filter((metric) => !recorded.includes(metric));
+}
+
+/** All rules of a PrometheusRule in manifests/monitoring, in their order. */
+export function rulesOf(name: string): readonly Rule[] {
   const found = monitoringObjects.find(
     ({ kind, metadata }) => kind === "PrometheusRule" && metadata.name === name,
   );

@@ -4,6 +4,7 @@ import { type AlertCases, type SeriesValues, withLabels } from "./alert-case.ts"
 const fromOperator = (series: SeriesValues, replica = 1): SeriesValues =>
   withLabels(
     {
+      namespace: "rook-ceph",
       job: "rook-ceph-operator",
       pod: `rook-ceph-operator-${replica}`,
       instance: `operator-${replica}:8080`,
@@ -12,7 +13,8 @@ const fromOperator = (series: SeriesValues, replica = 1): SeriesValues =>
   );
 
 const leader = 'leader_election_master_status{name="rook-ceph-operator"}';
-const following = 'jackdaw_cache_following{kind="Pod",namespace="rook-ceph"}';
+const following = 'jackdaw_cache_following{kind="Pod",namespace="second"}';
+const followingEverywhere = 'jackdaw_cache_following{kind="Node",namespace=""}';
 const notReady =
   'jackdaw_object_not_ready_seconds{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
 const ofController = (metric: string) => `${metric}{controller="cephcluster"}`;
@@ -63,11 +65,18 @@ export const operatorCases: AlertCases = {
     silent: fromOperator({ [ofController("controller_runtime_reconcile_panics_total")]: "0x200" }),
     labels: { controller: "cephcluster" },
   },
-  JackdawCacheNotFollowing: {
-    fires: fromOperator({ [following]: "0x200" }),
-    silent: fromOperator({ [following]: "0x5 1x200" }),
-    labels: { kind: "Pod", namespace: "rook-ceph" },
-  },
+  JackdawCacheNotFollowing: [
+    {
+      fires: fromOperator({ [following]: "0x200" }),
+      silent: fromOperator({ [following]: "0x5 1x200" }),
+      labels: { kind: "Pod", namespace: "second" },
+    },
+    {
+      fires: fromOperator({ [followingEverywhere]: "0x200" }),
+      silent: fromOperator({ [followingEverywhere]: "1x200" }),
+      labels: { kind: "Node" },
+    },
+  ],
   JackdawCertificateExpiring: [
     { fires: certificate(-352, 13), silent: certificate(-350, 15), labels: ofCertificate },
     { fires: certificate(-11, 1), silent: certificate(-8, 4), labels: ofCertificate },

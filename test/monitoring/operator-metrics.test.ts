@@ -33,6 +33,7 @@ describe("with the metrics of a running operator", () => {
       .flat()
       .flatMap(({ fires, silent }) => [...Object.keys(fires), ...Object.keys(silent)]);
     const labels = (metric: string) => [
+      "namespace",
       "job",
       "pod",
       "instance",

@@ -32,3 +32,6 @@ export function healthChecksIn(expression: string): string[] {
     ([, names = ""]) => names.split("|"),
   );
 }
+
+/** A query without a filter at its end, such as `> 0`, which may hide all healthy series. */
+export const withoutFilter = (query: string) => query.replace(/ > 0$| == 1$/, "");

@@ -1,5 +1,6 @@
 import { withLabels } from "./alert-case.ts";
-import type { AlertRule } from "./manifests.ts";
+import type { Rule } from "./manifests.ts";
+import { withoutFilter } from "./promql.ts";
 import { promtool } from "./promtool.ts";
 import type { Sample } from "./scrape.ts";
 
@@ -22,7 +23,7 @@ export function constantSeries(
 }
 
 /** What promtool reports if one of the alerts fires within two hours; "" if all is quiet. */
-export function firingAmong(rules: readonly AlertRule[], series: readonly object[]): string {
+export function firingAmong(rules: readonly Rule[], series: readonly object[]): string {
   const quiet = { expr: 'ALERTS{alertstate="firing"}', eval_time: "2h", exp_samples: [] };
   return promtool(
     ["test", "rules"],
@@ -44,7 +45,7 @@ export function firingAmong(rules: readonly AlertRule[], series: readonly object
  */
 export function emptyAmong(queries: readonly string[], series: readonly object[]): string {
   const tests = queries.map((query) => ({
-    expr: `count(${query.replace(/ > 0$| == 1$/, "")}) > bool 0`,
+    expr: `count(${withoutFilter(query)}) > bool 0`,
     eval_time: "10m",
     exp_samples: [{ labels: "{}", value: 1 }],
   }));

@@ -10,7 +10,7 @@ const PrometheusRule = defineKind({
   namespaced: true,
 });
 
-/** The Prometheus Operator's PrometheusRule, only with the fields of alerts. */
+/** The Prometheus Operator's PrometheusRule, only with the fields that our rules use. */
 export const prometheusRuleDefinition = defineCrd(PrometheusRule, {
   type: "object",
   properties: {
@@ -26,7 +26,14 @@ export const prometheusRuleDefinition = defineCrd(PrometheusRule, {
             items: {
               type: "object",
               required: ["expr"],
-              properties: { alert: text, expr: text, for: text, labels: texts, annotations: texts },
+              properties: {
+                alert: text,
+                record: text,
+                expr: text,
+                for: text,
+                labels: texts,
+                annotations: texts,
+              },
             },
           },
         },

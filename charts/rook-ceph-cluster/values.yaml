@@ -11,6 +11,7 @@ configOverride:
 deletionProtection: false
 # An upgrade, rollback or uninstallation by Helm or Flux deletes neither the CephCluster nor a pool, file system, object store or class.
 # What you take out of the values then stays until you delete it. Helm's --cleanup-on-fail still deletes what a failed upgrade has created.
+# Helm 3 cannot roll back an upgrade that has left such an object behind: upgrade with the former values instead.
 keepStorage: false
 
 # A Pod with Ceph's command-line tools.

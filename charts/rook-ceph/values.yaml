@@ -61,7 +61,15 @@ serveMetrics: true
 scaleDownOperator: false
 
 monitoring:
+  # A Service, a ServiceMonitor and alerts for the operator, if the Prometheus Operator's kinds exist; see docs/monitoring.md.
   enabled: false
+  operator:
+    # false leaves these objects out.
+    enabled: true
+    # Further labels, by which your Prometheus selects them.
+    labels: {}
+    # By the name of an alert: fields to replace, or `disabled: true` to leave it out.
+    prometheusRuleOverrides: {}
 
 csi:
   # Install ceph-csi-operator, which starts the CSI drivers. Without drivers, PersistentVolumeClaims get no volumes.

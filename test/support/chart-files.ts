@@ -38,6 +38,9 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
     "charts/rook-ceph/files/crds.yaml": crds,
     "charts/rook-ceph/files/common.yaml": await textOf("manifests/common.yaml"),
     "charts/rook-ceph/files/fencing.yaml": await textOf("manifests/fencing.yaml"),
+    "charts/rook-ceph/files/monitoring.yaml": await textOf(
+      "manifests/monitoring/operator-rules.yaml",
+    ),
     // the ConfigMap before it comes from the chart's values
     "charts/rook-ceph/files/operator.yaml": operator.split("\n---\n")[1] ?? "",
     "charts/rook-ceph-cluster/files/toolbox.sh": await textOf("image/toolbox.sh"),

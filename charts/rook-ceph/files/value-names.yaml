@@ -30,6 +30,10 @@ serveMetrics: {}
 scaleDownOperator: {}
 monitoring:
   enabled: {}
+  operator:
+    enabled: {}
+    labels: {}
+    prometheusRuleOverrides: {}
 csi:
   installCsiOperator: {}
   drivers:

@@ -78,3 +78,28 @@ kinds to its built-in list, which has a version that no API server serves any mo
 helm.sh/resource-policy: keep
 argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end }}
+
+{{- /*
+The spec of a PrometheusRule: `groups` with the user's `overrides`. An expression that sets the label `namespace` itself gets that of the
+release in `root`.
+*/}}
+{{- define "common.rules" }}
+{{- $groups := list }}
+{{- range .groups }}
+  {{- $rules := list }}
+  {{- range .rules }}
+    {{- $_ := set . "expr" (replace `"namespace", "rook-ceph"` (printf `"namespace", %q` $.root.Release.Namespace) .expr) }}
+    {{- $override := get $.overrides (.alert | default .record) | default dict }}
+    {{- if or (not $override.disabled) (eq (toString $override.disabled) "false") }}{{ $rules = append $rules (mergeOverwrite . (omit $override "disabled")) }}{{ end }}
+  {{- end }}
+  {{- if $rules }}{{ $groups = append $groups (set . "rules" $rules) }}{{ end }}
+{{- end }}
+{{- dict "groups" $groups | toYaml }}
+{{- end }}
+
+{{- /* The `overrides` whose names are not in the text `rules`, each after a space and the `path` of the value. */}}
+{{- define "common.unknownAlerts" }}
+{{- range $name, $_ := .overrides }}
+{{- if not (regexMatch (printf "(alert|record): %s\n" (regexQuoteMeta $name)) $.rules) }} {{ $.path }}.{{ $name }}{{ end }}
+{{- end }}
+{{- end }}

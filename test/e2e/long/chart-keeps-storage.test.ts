@@ -5,32 +5,37 @@ import { withHelmBench } from "../support/helm-bench.ts";
 const release = ["rook-ceph-cluster", chart("rook-ceph-cluster")];
 const resources =
   "cephclusters,cephblockpools,cephfilesystems,cephfilesystemsubvolumegroups,cephobjectstores,storageclasses,configmaps";
-const values = { keepStorage: true, configOverride: "[global]\nosd_pool_default_size = 3\n" };
-const pool = {
-  name: "new",
+const pool = (name: string) => ({
+  name,
   spec: { replicated: { size: 3 } },
-  storageClass: { enabled: true, name: "new" },
-};
+  storageClass: { enabled: true, name },
+});
+const withPools = (...names: string[]) => ({
+  keepStorage: true,
+  configOverride: "[global]\nosd_pool_default_size = 3\n",
+  cephBlockPools: names.map(pool),
+});
 
 test.each(helmVersions)(
   "with keepStorage, Helm %i deletes no storage in an upgrade, a rollback or an uninstallation",
   (version) =>
-    withHelmBench(version, async ({ helm, kubectl, list }) => {
+    withHelmBench(version, async ({ helm, kubectl, list, shell }) => {
       const identities = () =>
         kubectl(["get", resources, "--output=custom-columns=:metadata.name,:metadata.uid"]);
-      await helm(["install", "rook-ceph", chart("rook-ceph"), "--create-namespace"]);
-      await helm(["install", ...release], values);
-
-      await helm(["upgrade", ...release], { ...values, cephBlockPools: [pool] });
-      expect(Object.keys(await list("cephblockpools"))).toEqual(["ceph-blockpool", "new"]);
+      await kubectl(["create", "namespace", "rook-ceph"]);
+      await shell("kubectl create -f manifests/crds.yaml");
+      await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=100s"]);
+      await helm(["install", ...release], withPools("old"));
+      await helm(["upgrade", ...release], withPools("old", "new"));
+      expect(Object.keys(await list("cephblockpools"))).toEqual(["new", "old"]);
       const before = await identities();
 
       await helm(["rollback", "rook-ceph-cluster"]);
-      await helm(["uninstall", "rook-ceph-cluster"]);
-      await helm(["install", ...release], values);
-      expect(await identities()).toBe(before);
-
-      await helm(["upgrade", ...release], { keepStorage: true });
+      await helm(["upgrade", ...release], { ...withPools("new"), configOverride: "" });
       expect(await list("configmaps")).toHaveProperty("rook-config-override.data.config", "");
+
+      await helm(["uninstall", "rook-ceph-cluster"]);
+      await helm(["install", ...release], withPools("old", "new"));
+      expect(await identities()).toBe(before);
     }),
 );

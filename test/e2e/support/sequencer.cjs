@@ -10,6 +10,7 @@ const inARow = ["three-nodes", "drain", "filesystem"];
 /** They look at what all others did. */
 const last = ["rights", "unused-rights"];
 const alone = [
+  "chart-alerts",
   "chart-forms",
   "chart-objects",
   "chart-releases",
@@ -26,6 +27,7 @@ const alone = [
   "chart-check",
   "chart-keeps-storage",
   "chart-leases",
+  "chart-monitoring",
   "chart-newer-rook",
   "chart-small",
   "chart-surroundings",

@@ -159,6 +159,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/monitoring.md": {
     Install: "test/e2e/embedded.test.ts",
+    "Install with the charts": "test/e2e/nodes/monitoring.test.ts",
   },
   "docs/reference/settings.md": {
     "Settings in a ConfigMap": "test/e2e/long/plugin.test.ts",

@@ -13,6 +13,7 @@ export async function installPackage(
     | "ipset"
     | "nginx"
     | "prometheus"
+    | "prometheus-alertmanager"
     | "rclone"
     | "restic",
 ): Promise<void> {

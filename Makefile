@@ -40,6 +40,17 @@ test: install ## runs lint, types, unused code, spelling, unit and contract test
 	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
 	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
 
+changed_files = $(shell git diff --name-only --diff-filter=d $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
+# these read their files instead of importing them, so jest cannot tell when they are affected
+page_tests = test/repository.test.ts test/inline-commands.test.ts test/page-manifests.test.ts
+
+.PHONY: test-changed
+test-changed: install ## runs lint, types, spelling, the tests of the pages, and the unit tests that import an uncommitted change; SINCE=main includes a branch's commits
+	@git rev-parse --quiet --verify '$(or $(SINCE),HEAD)^{commit}' >/dev/null || { echo "make test-changed: SINCE is '$(SINCE)'; give a commit or a branch" >&2; exit 1; }
+	npm run --silent lint
+	npm run --silent spelling
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/%,$(changed_files))
+
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
 
@@ -167,7 +178,7 @@ e2e-nodes: image single ## runs the tests of test/e2e/nodes: Linux 6.12, enforce
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/nodes/$(T)
 
 .PHONY: e2e-flux
-e2e-flux: image ## runs the charts under the real controllers of Flux from the folder FLUX=…, and moves from the Rook in ROOK=… and back
+e2e-flux: image ## runs the charts under the real controllers of Flux from the folder FLUX=…, and moves from the Rook in ROOK=… and back, with ceph-csi-operator from CSI_IMAGES=…
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns='test/e2e/long/under-flux.*$(T)'
 
@@ -213,6 +224,11 @@ bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, S
 bench-capacity: install ## measures the CPU time of `jackdaw capacity` with up to 5,000 OSDs
 	@node test/support/bundle.mjs test/bench/capacity.ts build/capacity.mjs && node --enable-source-maps build/capacity.mjs
 
+.PHONY: bench-commands
+bench-commands: install ## measures the CPU time of `jackdaw status` and `disks` with up to 5,000 OSDs, and of `volumes --io` with up to 3,000 claims
+	@for each in slow-disks volumes-io; do \
+	  node test/support/bundle.mjs test/bench/$$each.ts build/$$each.mjs && node --enable-source-maps build/$$each.mjs || exit; done
+
 .PHONY: bench-volumes
 bench-volumes: ## measures what erasure coding, encrypted connections and object maps cost, on three real OSDs without Kubernetes; needs root and test/cluster/build
 	@test/cluster/ceph-alone sid python3 -c "$$(cat test/bench/volume_settings.py)"
@@ -249,7 +265,7 @@ test-site: site ## follows the site's navigation and uses its search in headless
 	@node --test tools/site/site.test.mjs
 
 .PHONY: recording
-recording: dist/main.mjs ## records `make demo` into docs/demo.svg, and `jackdaw status` after a loss of power into docs/status.svg, which README.md shows
+recording: dist/main.mjs ## records `make demo` into docs/demo.svg, and `jackdaw status` after a loss of power into docs/status.svg
 	@node test/support/record-demo.mjs docs/demo.svg docs/status.svg
 
 .PHONY: single

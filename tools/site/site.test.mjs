@@ -111,6 +111,9 @@ for (const [words, section] of [
   ["resize PVC", "volumes.html#resize-a-pvc"],
   ["how do I expand my claims", "volumes.html#resize-a-pvc"],
   ["upgrade", "operating.html#upgrade-ceph"],
+  ["rook ceph dashboard", "operating.html#open-the-dashboard"],
+  ["restart node", "operating.html#reboot-add-or-remove-a-node"],
+  ["remove osd", "disks.html#replace-or-remove-an-osd"],
   ["uninstall", "operating.html#stop-or-uninstall-the-operator"],
 ]) {
   test(`the search for "${words}" has its section among the first three`, () =>

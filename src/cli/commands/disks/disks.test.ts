@@ -125,3 +125,22 @@ test("latency and wear have a dash where they are unknown, and make a problem wh
   ]);
   expect(usedDisks(world).map(hasProblem)).toEqual([false, true, true, false, true]);
 });
+
+test("a worn metadata device has a column of its own, and is a problem of its OSD", () => {
+  const report = {
+    bluestore_bdev_devices: "sdb",
+    bluefs_db_devices: "sdc",
+    device_ids: "sdb=B,sdc=C",
+  };
+  const world = {
+    deployments: [],
+    jobs: [],
+    skips: [],
+    dump: { osds: [{ osd: 0, up: 1, in: 1, state: [] }] },
+    metadata: [{ id: 0, ...report }],
+    devices: [{ devid: "C", wear_level: 0.93 }],
+  } as unknown as DiskWorld;
+
+  expect(linesOf(world, true).join("\n")).toMatch(/ WEAR +METADATA WEAR\n.* - +93%$/);
+  expect(usedDisks(world).map(hasProblem)).toEqual([true]);
+});

@@ -46,14 +46,17 @@ export interface UsedDisk {
   readonly latencyMs: number | undefined;
   /** The used share of the rated writes of the disk with its data. It can exceed 100. */
   readonly wearPercent: number | undefined;
+  /** The same for `metadataDevice`. */
+  readonly metadataWearPercent: number | undefined;
 }
 
 const isSlow = (disk: UsedDisk) => (disk.latencyMs ?? 0) >= slowFromMs(disk.class);
 const isWorn = (disk: UsedDisk) => (disk.wearPercent ?? 0) >= wornFromPercent;
+const hasWornMetadata = (disk: UsedDisk) => (disk.metadataWearPercent ?? 0) >= wornFromPercent;
 
 /** Whether `--problems` lists it. */
 export const hasProblem = (disk: UsedDisk): boolean =>
-  disk.state.join() !== "up" || isSlow(disk) || isWorn(disk);
+  disk.state.join() !== "up" || isSlow(disk) || isWorn(disk) || hasWornMetadata(disk);
 
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -75,13 +78,17 @@ export function usedDisks({
   const leaves = byId([...(tree?.nodes ?? []), ...(tree?.stray ?? [])]);
   const entries = new Map(dump?.osds.map((it) => [it.osd, it]));
   const wearById = new Map(devices.map((it) => [it.devid, wearPercentOf(it)]));
+  const wearOf = (ids: readonly string[]) => {
+    const known = ids.flatMap((id) => wearById.get(id) ?? []);
+    return known.length === 0 ? undefined : Math.max(...known);
+  };
   const disks = [...new Set([...deployed.keys(), ...entries.keys()])].map((osd): UsedDisk => {
     const placed = deployed.get(osd);
     const report = reports.get(osd);
     const used = uses.get(osd);
     const { bluestore_bdev_devices: data, bluefs_db_devices: database } = report ?? {};
-    const deviceIds = report === undefined ? [] : deviceIdsOf(report);
-    const wear = deviceIds.flatMap((id) => wearById.get(id) ?? []);
+    const deviceIds = deviceIdsOf(report, data);
+    const metadataDevice = database === data ? undefined : database || undefined;
     return {
       osd,
       // Kubernetes chooses the node of a portable OSD
@@ -89,26 +96,28 @@ export function usedDisks({
       device: data || placed?.device.replace(/^\/dev\//, "") || undefined,
       claim: placed?.claims?.names.data,
       deviceId: deviceIds.join(",") || undefined,
-      metadataDevice: database === data ? undefined : database || undefined,
+      metadataDevice,
       class: leaves.get(osd)?.device_class || placed?.deviceClass || undefined,
       isEncrypted: placed?.isEncrypted === true,
       bytes: (used?.kb ?? 0) * 1024 || Number(report?.bluestore_bdev_size) || undefined,
       usedBytes: used?.kb && used.kb_used !== undefined ? used.kb_used * 1024 : undefined,
       state: stateOf(entries.get(osd)),
       latencyMs: entries.get(osd)?.up === 1 ? latencies?.get(osd) : undefined,
-      wearPercent: wear.length === 0 ? undefined : Math.max(...wear),
+      wearPercent: wearOf(deviceIds),
+      metadataWearPercent: wearOf(deviceIdsOf(report, metadataDevice)),
     };
   });
   return disks.sort((a, b) => byName(a.node ?? "", b.node ?? "") || a.osd - b.osd);
 }
 
-function deviceIdsOf({ device_ids = "", bluestore_bdev_devices = "" }: OsdMetadata): string[] {
+/** `names` are the kernel's names of some of the OSD's disks, with commas. */
+function deviceIdsOf(report: OsdMetadata | undefined, names = ""): string[] {
   const ids = new Map(
-    device_ids
+    (report?.device_ids ?? "")
       .split(",")
       .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
   );
-  return bluestore_bdev_devices.split(",").flatMap((name) => ids.get(name) || []);
+  return names.split(",").flatMap((name) => ids.get(name) || []);
 }
 
 function stateOf(entry: OsdMapEntry | undefined): string[] {
@@ -181,6 +190,7 @@ export function summarizeDisks(used: readonly UsedDisk[], unused: readonly Skipp
 const figureColumns = [
   { title: "LATENCY", field: "latencyMs", unit: "ms", isHigh: isSlow },
   { title: "WEAR", field: "wearPercent", unit: "%", isHigh: isWorn },
+  { title: "METADATA WEAR", field: "metadataWearPercent", unit: "%", isHigh: hasWornMetadata },
 ] as const;
 
 /** On a narrower screen, a column without any figure leaves its room to the serial numbers. */
@@ -195,8 +205,11 @@ export function formatDisks(
 ): string {
   const room = isWide ? { ...screen, width: Number.POSITIVE_INFINITY } : screen;
   const figures = figureColumns.filter(
-    ({ field }) => room.width >= roomyWidth || used.some((disk) => disk[field] !== undefined),
+    ({ field }) =>
+      used.some((disk) => disk[field] !== undefined) ||
+      (room.width >= roomyWidth && field !== "metadataWearPercent"),
   );
+  const titles = figures.map(({ title }) => title);
   const head = [
     "NODE",
     "DEVICE",
@@ -207,7 +220,7 @@ export function formatDisks(
     "STATE",
     "MODEL AND SERIAL",
     ...(isWide ? ["METADATA", "ENCRYPTED"] : []),
-    ...figures.map(({ title }) => title),
+    ...titles,
   ];
   const rows = printable(used).map((disk) => {
     const { bytes, usedBytes } = disk;
@@ -237,9 +250,7 @@ export function formatDisks(
     needsHelp || isWide ? `${why}; ${help}` : why,
   ]);
   return [
-    ...(used.length === 0
-      ? []
-      : [table(head, rows, room, ["OSD", "SIZE", "USE", "LATENCY", "WEAR"])]),
+    ...(used.length === 0 ? [] : [table(head, rows, room, ["OSD", "SIZE", "USE", ...titles])]),
     ...(unused.length === 0 ? [] : [table(["NODE", "UNUSED DEVICE", "WHY"], reasons, room)]),
   ].join("\n");
 }

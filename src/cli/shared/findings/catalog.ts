@@ -287,8 +287,9 @@ export const catalog = {
         "Check the load of its node, a CPU limit, its SMART data and its write cache, before you replace it.",
     },
     DisksSlow: {
-      meaning: "Most or all disks of a class that show a latency stay slow, and none is to blame.",
-      remedy: "Find the busy claim with `jackdaw volumes --io`, or use faster disks.",
+      meaning: "Most or all disks of a class that show a latency stay slow, so none stands out.",
+      remedy:
+        "Find the busy claim with `jackdaw volumes --io`. If the load is low, check the listed disks.",
     },
     DiskWorn: {
       meaning: "A disk has used at least 90% of the writes for which it is rated.",

@@ -38,6 +38,14 @@ export interface Suspect {
   readonly readings: readonly Reading[];
 }
 
+const latencyOf = ({ osds }: Disk, sample: Latencies) =>
+  Math.max(...osds.map((osd) => sample.get(osd) ?? 0));
+
+/** The latest latency of a disk; undefined if no sample has one. */
+export function latestMs(disk: Disk, samples: readonly Latencies[]): number | undefined {
+  return samples.map((sample) => latencyOf(disk, sample)).findLast((ms) => ms > 0);
+}
+
 /**
  * Judges the disks of one class that have a latency. The first rule that fits applies:
  * 1. A disk below `slowFromMs` is well.
@@ -47,7 +55,7 @@ export interface Suspect {
  */
 function readClass(disks: readonly Disk[], sample: Latencies): [Disk, Reading][] {
   const measured = disks
-    .map((disk) => ({ disk, ms: Math.max(...disk.osds.map((osd) => sample.get(osd) ?? 0)) }))
+    .map((disk) => ({ disk, ms: latencyOf(disk, sample) }))
     .filter(({ ms }) => ms > 0)
     .sort((a, b) => a.ms - b.ms);
   const limitMs = slowFromMs(disks[0]?.deviceClass);

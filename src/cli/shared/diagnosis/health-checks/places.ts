@@ -118,8 +118,13 @@ export function formatStorage(around: Surroundings, daemon: Mentioned): string |
     daemon.type === "osd" && deployment !== undefined ? osdOfDeployment(deployment) : undefined;
   if (osd === undefined) return undefined;
   if (osd.claims !== undefined) return `claim ${osd.claims.names.data}`;
-  const { bluestore_bdev_devices: name, device_ids: ids = "" } = reportOf(around, daemon) ?? {};
-  if (!name) return `disk ${osd.device}`;
+  return formatReportedDisk(reportOf(around, daemon)) ?? `disk ${osd.device}`;
+}
+
+/** `disk /dev/sdb (MODEL_SERIAL)`; undefined if the OSD has not reported its disk. */
+export function formatReportedDisk(report: OsdMetadata | undefined): string | undefined {
+  const { bluestore_bdev_devices: name, device_ids: ids = "" } = report ?? {};
+  if (!name) return undefined;
   const serial = ids.split(",").find((each) => each.startsWith(`${name}=`));
   return `disk /dev/${name}${serial === undefined ? "" : ` (${serial.slice(name.length + 1)})`}`;
 }

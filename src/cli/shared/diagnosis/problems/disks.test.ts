@@ -73,7 +73,9 @@ describe("a slow disk", () => {
         ],
       },
     ]);
-    expect(remediesOf(status)).toMatch(/load[^]*SMART[^]*replace[^]*one copy less/);
+    expect(remediesOf(status)).toMatch(
+      /load[^]*SMART[^]*all 2 OSDs.*only after the last[^]*one copy less/,
+    );
     expect(commandsOf(status)).toEqual(["jackdaw capacity --without osd.0,osd.1"]);
     expect(world.ceph.mutations()).toEqual([]);
   });
@@ -97,9 +99,14 @@ describe("a slow disk", () => {
   test("gets no blame if all are slow, or if no other shows a latency", async () => {
     const { sample } = await scene();
     const alone = oneSlow.map((figures) => [...figures, 0, 0, 0, 0, 0]);
-    const statuses = [await sample(allSlow), await sample(alone)];
+    const statuses = [
+      await sample(allSlow),
+      await sample([[790], ...allSlow]),
+      await sample(alone),
+    ];
 
     expect(statuses.flatMap(({ problems }) => problems.map(({ summary }) => summary))).toEqual([
+      "All 6 disks of class hdd need 300 ms or more for a write",
       "All 6 disks of class hdd need 300 ms or more for a write",
       "1 of 6 disks of class hdd needs 300 ms or more for a write",
     ]);
@@ -118,6 +125,7 @@ describe("a slow disk", () => {
       { code: "OSD_SLOW_PING_TIME_BACK" },
     ]);
     expect(status.problems[0]?.remedy.at(-1)?.commands).toEqual(["jackdaw probe --no-volumes"]);
+    expect(screen(status)).toMatch(/osd.3 has slow ops[^]*ceph tell osd.3 ops/);
 
     raise("SLOW_OPS", "3 slow ops, oldest one blocked for 40 sec, mon.a has slow ops");
     expect((await sample(oneSlow)).problems.at(-1)).toMatchObject({
@@ -136,6 +144,19 @@ describe("a slow disk", () => {
     ]);
 
     expect(codesOf(await sample(oneSlow))).toEqual(codes);
+  });
+
+  test("explains no slow requests of an OSD that may hang, or that has another class", async () => {
+    const { world, sample, raise } = await scene();
+    raise(
+      "SLOW_OPS",
+      "3 slow ops, oldest one blocked for 40 sec, daemons [osd.0,osd.1] have slow ops.",
+    );
+    const hanging = oneSlow.map((figures) => [...figures, 0]);
+    expect(codesOf(await sample(hanging))).toEqual(["SLOW_OPS", "DiskSlow"]);
+
+    Object.assign(world.ceph.state()?.osds.get(1) ?? {}, { deviceClass: "ssd" });
+    expect(codesOf(await sample(oneSlow)).slice(0, 2)).toEqual(["SLOW_OPS", "DiskSlow"]);
   });
 
   test("has a remedy that names a scrub and a CPU limit", async () => {
@@ -186,3 +207,20 @@ test.each([
 
   expect(codesOf(await sample(oneSlow))).toEqual(codes);
 });
+
+test.each([
+  [3, /only while all other mons are in quorum[^]*replace one OSD/],
+  [2, /a mon that the cluster cannot spare[^]*replace one OSD/],
+])(
+  "with %d mons, the remedy for a worn disk protects the mon beside its OSD",
+  async (num_mons, remedy) => {
+    const { world, look } = await scene();
+    const device = { devid: "ONLY", location: [], daemons: ["mon.a", "osd.0"], wear_level: 1 };
+    world.ceph.surround(({ prefix }, run) => {
+      if (prefix === "device ls") return [device];
+      return prefix === "status" ? { ...(run() as object), monmap: { num_mons } } : run();
+    });
+
+    expect(remediesOf(await look())).toMatch(remedy);
+  },
+);

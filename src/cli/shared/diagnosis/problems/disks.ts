@@ -8,6 +8,7 @@ import { plural, sayObjects } from "../../../../text.ts";
 import type { Code } from "../../findings/catalog.ts";
 import {
   findSuspects,
+  latestMs,
   type Suspect,
   slowFromMs,
   standsOut,
@@ -19,6 +20,7 @@ import { daemonsIn, type Mentioned, nameOf } from "../health-checks/mentions.ts"
 import { mostShown } from "../health-checks/observe.ts";
 import {
   deploymentOf,
+  formatReportedDisk,
   formatStorage,
   nodeOf,
   reportOf,
@@ -64,20 +66,21 @@ export function slowDiskProblems(seen: Observed, ofChecks: Surroundings): Proble
     slow.filter((suspect) => !standsOut(suspect)),
     ({ disk }) => disk.deviceClass,
   );
-  const problems = [
-    ...slow.filter(standsOut).map((suspect) => slowDiskProblem(seen, around, suspect)),
-    ...[...byClass].map(([name, alike]) => slowClassProblem(seen, around, name, alike)),
+  const explains = bluestoreChecks(around, slow);
+  const waiting = slowRequestsOf(seen, around);
+  const withChecks = (deviceClass: string, problem: Problem): Problem =>
+    waiting?.deviceClass === deviceClass
+      ? withSlowRequests({ ...problem, explains }, waiting)
+      : { ...problem, explains };
+  return [
+    ...slow
+      .filter(standsOut)
+      .map((each) => withChecks(each.disk.deviceClass, slowDiskProblem(seen, around, each))),
+    ...[...byClass].map(([name, alike]) =>
+      withChecks(name, slowClassProblem(seen, around, name, alike)),
+    ),
   ];
-  const waiting = waitingChecks(around);
-  const explains = [...waiting, ...bluestoreChecks(around, slow)];
-  const lastResort = waiting.length === 0 ? undefined : helpWithNetwork;
-  return problems.map((problem) => ({ ...problem, explains, lastResort }));
 }
-
-const helpWithNetwork: Readonly<Advice> = advise(
-  "if requests still wait once the disks are fast, try the network",
-  command`jackdaw probe --no-volumes`,
-);
 
 /** Ceph's own warning of slow commits, unless it also names a disk that is not slow now. */
 function bluestoreChecks({ raised }: Surroundings, slow: readonly Suspect[]): Topic[] {
@@ -88,17 +91,47 @@ function bluestoreChecks({ raised }: Surroundings, slow: readonly Suspect[]): To
   return isExplained ? [`check ${code}`] : [];
 }
 
+/** Ceph's check SLOW_OPS, with the first OSD that it names. */
+interface SlowRequests {
+  readonly message: string;
+  readonly osd: Mentioned;
+  readonly deviceClass: string;
+}
+
 /**
- * The checks about requests that wait for OSDs. A write waits for all its copies, so Ceph also
- * names OSDs whose own disks are well.
+ * The slow requests, if a slow disk of one class can explain them. A write waits for all its
+ * copies, so Ceph also names OSDs whose own disks are well. But an OSD without a latency may hang.
  */
-function waitingChecks({ raised }: Surroundings): Topic[] {
-  return raised.flatMap(({ code, message, lines }): Topic[] => {
-    const waitsForOsds =
-      code === "MDS_SLOW_METADATA_IO" ||
-      (code === "SLOW_OPS" && daemonsIn([message, ...lines]).some(({ type }) => type === "osd"));
-    return waitsForOsds ? [`check ${code}`] : [];
-  });
+function slowRequestsOf(seen: Observed, { raised }: Surroundings): SlowRequests | undefined {
+  const { disks = [], samples = [] } = seen.diskSamples ?? {};
+  const { message = "" } = raised.find(({ code }) => code === "SLOW_OPS") ?? {};
+  const named = daemonsIn([message]).filter(({ type }) => type === "osd");
+  const working = disks.filter((disk) => latestMs(disk, samples) !== undefined);
+  const classes = named.map(
+    ({ id }) => working.find(({ osds }) => osds.includes(Number(id)))?.deviceClass,
+  );
+  const [osd] = named;
+  const [deviceClass, ...others] = new Set(classes);
+  if (osd === undefined || deviceClass === undefined || others.length > 0) return undefined;
+  return { message, osd, deviceClass };
+}
+
+/** An effect loses its evidence and its remedy, so the cause gets them. */
+function withSlowRequests(problem: Problem, { message, osd }: SlowRequests): Problem {
+  const { explains = [], evidence = [], help } = problem;
+  return {
+    ...problem,
+    explains: [...explains, "check SLOW_OPS"],
+    evidence: [...evidence, message],
+    help: [
+      advise("see what the slow requests wait for", command`ceph tell ${nameOf(osd)} ops`),
+      ...help,
+      advise(
+        "if requests still wait once the disks are fast, try the network",
+        command`jackdaw probe --no-volumes`,
+      ),
+    ],
+  };
 }
 
 /** `osd.2: node node3, disk /dev/sdb (MODEL_SERIAL)` */
@@ -109,7 +142,8 @@ function sayPlace(around: Surroundings, suspect: Suspect): string {
   const database = report?.bluefs_db_devices;
   const parts = [
     `node ${node ?? "unknown"}`,
-    formatStorage(around, osd),
+    // these two differ for an OSD on a claim
+    ...new Set([formatStorage(around, osd), formatReportedDisk(report)]),
     database && database !== report.bluestore_bdev_devices && `metadata on /dev/${database}`,
   ];
   return `${sayOsds(suspect)}: ${parts.filter(Boolean).join(", ")}`;
@@ -145,15 +179,18 @@ function slowClassProblem(
   name: string,
   slow: readonly Suspect[],
 ): Problem {
-  const total = seen.diskSamples?.disks.filter(({ deviceClass }) => deviceClass === name).length;
-  const all = plural(slow.length, "The only disk", `All ${total} disks`);
-  const which = slow.length === total ? all : `${slow.length} of ${total} disks`;
+  const { disks = [], samples = [] } = seen.diskSamples ?? {};
+  const ofClass = disks.filter(({ deviceClass }) => deviceClass === name);
+  // A disk that was idle or well in the first sample is no suspect, but may be slow now.
+  const count = ofClass.filter((disk) => (latestMs(disk, samples) ?? 0) >= slowFromMs(name)).length;
+  const all = plural(count, "The only disk", `All ${count} disks`);
+  const which = count === ofClass.length ? all : `${count} of ${ofClass.length} disks`;
   const hasPeers = slow.some(({ readings }) => readings.some(({ peersMs }) => peersMs));
   const shown = slow.slice(0, mostShown);
   return {
     severity: "warning",
     code: "DisksSlow",
-    summary: `${which}${sayClass(name)} ${plural(slow.length, "needs", "need")} ${slowFromMs(name)} ms or more for a write`,
+    summary: `${which}${sayClass(name)} ${plural(count, "needs", "need")} ${slowFromMs(name)} ms or more for a write`,
     detail: hasPeers
       ? "no single disk is to blame: the load may be too high for these disks"
       : "no other disk of the class shows a latency, so the cause may be the disk or its load",
@@ -193,8 +230,11 @@ function helpWithCpuLimit(around: Surroundings, suspect: Suspect): Advice | unde
 
 /** Says what a replacement does to the copies. `osds` are those that it would take out. */
 function helpToReplace(seen: Observed, when: string, osds: readonly string[]): Advice[] {
+  const helpIfShared = advise(
+    `${when}, remove all ${osds.length} OSDs that use it, one at a time, and pull it only after the last one (docs/disks.md#replace-a-disk-that-several-osds-use)`,
+  );
   return [
-    replaceOsd({ isRook: isRook(seen) }, when),
+    osds.length > 1 ? helpIfShared : replaceOsd({ isRook: isRook(seen) }, when),
     advise(
       "Ceph then moves its copies to other disks; where none may take them, the data has one copy less until the new disk is filled. See that beforehand",
       command`jackdaw capacity --without ${osds.join(",")}`,
@@ -227,11 +267,19 @@ function wornDiskProblem(seen: Observed, device: CephDevice): Problem {
         "see the SMART data that Ceph has stored",
         command`ceph device get-health-metrics ${devid}`,
       ),
-      ...(osds.length === 0
-        ? [advise("replace the disk while all other mons are in quorum")]
-        : helpToReplace(seen, "before the disk fails", osds)),
+      daemons.some((name) => name.startsWith("mon.")) ? helpWithMon(seen) : undefined,
+      ...(osds.length === 0 ? [] : helpToReplace(seen, "before the disk fails", osds)),
     ]),
   };
+}
+
+function helpWithMon({ ceph }: Observed): Advice {
+  const canSpareMon = ceph.type === "answered" && ceph.health.status.monmap.num_mons >= 3;
+  return advise(
+    canSpareMon
+      ? "the disk has a mon's store, so replace it only while all other mons are in quorum"
+      : "the disk has the store of a mon that the cluster cannot spare; before you replace it, run three mons, or copy that store while the mon is stopped",
+  );
 }
 
 /** What the command could not find out about the disks. */

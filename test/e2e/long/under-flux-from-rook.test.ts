@@ -93,7 +93,7 @@ describe("a cluster that Flux has installed with Rook's charts", () => {
       objects: await flux.storage(),
       driverPods: namesOf(await podsOf()).filter((name) => name.includes(".csi.ceph.com")),
       versions: await reader.do("jackdaw tools ceph versions"),
-      data: await reader.do(`jackdaw tools rbd export --no-progress ${pool}/volume - | sha256sum`),
+      data: await reader.do(`jackdaw tools rbd export --no-progress ${pool}/volume -`),
     };
   }
 
@@ -117,9 +117,10 @@ describe("a cluster that Flux has installed with Rook's charts", () => {
     await flux.whenReleased(clusterRelease);
     await whenTakenOver([]);
     await flux.whenApplied(clusterRelease, commit);
-    await reader.do(`jackdaw tools rbd import /usr/bin/bash ${pool}/volume`);
+    await reader.do(`jackdaw tools rbd import /etc/os-release ${pool}/volume`);
     underRook = await lookAtCluster();
     expect(underRook.driverPods).toContainEqual(expect.stringContaining("nodeplugin"));
+    expect(underRook.data).toContain("PRETTY_NAME=");
   });
 
   afterAll(async () => {

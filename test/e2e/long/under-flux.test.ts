@@ -108,7 +108,13 @@ describe("the documented releases under Flux", () => {
   test("update Ceph for longer than Flux waits", async () => {
     const before = await revisionOf(clusterRelease);
     const tag = await tagOf("sid");
-    await flux.editValues(clusterRelease, { cephImage: { tag } });
+    // the new Ceph reports HEALTH_ERR until its daemons have new keys, and then warns for 3 hours
+    const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 };
+    const muteHealthWarning = { AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE: { policy: "mute" } };
+    await flux.editValues(clusterRelease, {
+      cephImage: { tag },
+      cephClusterSpec: { security: { cephx: { daemon } }, healthCheck: { muteHealthWarning } },
+    });
     const commit = await flux.push();
     await flux.whenReleased(clusterRelease);
     await rest(releaseTimeoutSeconds * 1000);

@@ -24,9 +24,11 @@ export async function upForFlux(count: number) {
   const cephConfig = {
     global: { ...values.cephClusterSpec.cephConfig.global, osd_pool_default_size: String(count) },
   };
+  // the startup probe for the node with its own kernel would add a minute to each start of an OSD
+  const healthCheck = { livenessProbe: values.cephClusterSpec.healthCheck.livenessProbe };
   return {
     ...values,
-    cephClusterSpec: { ...values.cephClusterSpec, mon: { count }, cephConfig },
+    cephClusterSpec: { ...values.cephClusterSpec, mon: { count }, cephConfig, healthCheck },
     cephFileSystems: [],
     cephObjectStores: [],
   };

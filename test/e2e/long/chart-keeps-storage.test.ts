@@ -37,5 +37,9 @@ test.each(helmVersions)(
       await helm(["uninstall", "rook-ceph-cluster"]);
       await helm(["install", ...release], withPools("old", "new"));
       expect(await identities()).toBe(before);
+
+      // Helm keeps the ConfigMap for its live annotation, also in the upgrade that ends keepStorage
+      await helm(["upgrade", ...release], { keepStorage: false });
+      expect(await list("configmaps")).toHaveProperty("rook-config-override.data.config", "");
     }),
 );

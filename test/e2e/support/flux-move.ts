@@ -19,7 +19,7 @@ import { commandsOf, filledIn } from "./reader.ts";
 import { chartMediaType } from "./source-server.ts";
 import { top } from "./test-cluster.ts";
 
-export const driversRelease = "ceph-csi-drivers";
+const driversRelease = "ceph-csi-drivers";
 
 const page = "docs/moving-with-flux.md";
 const headings = {

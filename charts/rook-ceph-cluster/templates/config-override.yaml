@@ -1,8 +1,9 @@
 {{- include "common.readValues" . }}
 {{- $text := .Values.configOverride | default "" }}
-{{- /* Helm does not delete a kept ConfigMap, so the chart empties it when a user removes the value. */}}
+{{- /* Helm does not delete a kept ConfigMap, so the chart empties it when a user removes the value. One that a user has kept lacks the mark, and keeps its text. */}}
+{{- $mark := "ceph.rook.io/kept-by" }}
 {{- $live := lookup "v1" "ConfigMap" .Release.Namespace "rook-config-override" }}
-{{- $isKept := and (include "common.isOfRelease" (list . $live)) (eq (dig "metadata" "annotations" "helm.sh/resource-policy" "" $live) "keep") }}
+{{- $isKept := and (include "common.isOfRelease" (list . $live)) (eq (dig "metadata" "annotations" $mark "" $live) "keepStorage") }}
 {{- if or $text $isKept }}
 {{- /* A block, as in Rook's chart, because any other text would restart the daemons; but quoted if YAML would not read it as one block. */}}
 {{- $block := print "|" (nindent 4 $text) }}
@@ -18,5 +19,6 @@ metadata:
   {{- with include "cluster.keptByHelm" . }}
   annotations:
     {{ . }}
+    {{ $mark }}: keepStorage
   {{- end }}
 {{- end }}

@@ -41,5 +41,14 @@ test.each(helmVersions)(
       // Helm keeps the ConfigMap for its live annotation, also in the upgrade that ends keepStorage
       await helm(["upgrade", ...release], { keepStorage: false });
       expect(await list("configmaps")).toHaveProperty("rook-config-override.data.config", "");
+
+      // a ConfigMap that the user has kept keeps its text
+      await helm(["upgrade", ...release], { configOverride: "[global]\n" });
+      await kubectl(["annotate", "configmap/rook-config-override", "helm.sh/resource-policy=keep"]);
+      await helm(["upgrade", ...release], { configOverride: "" });
+      expect(await list("configmaps")).toHaveProperty(
+        "rook-config-override.data.config",
+        expect.stringContaining("[global]"),
+      );
     }),
 );

@@ -51,7 +51,7 @@ const ofReason: Readonly<Record<string, Expected>> = {
     "fault",
     "exec deploy/rook-ceph-operator -- rook rights rook-ceph | kubectl apply -f -",
   ],
-  NodeDrained: ["fault", "kubectl uncordon node2"],
+  NodeDrained: ["progress", "kubectl uncordon node2"],
   NotReconciled: ["warning", "label cephcluster rook-ceph ceph.rook.io/do-not-reconcile-"],
   RemovingOSDs: ["fault", "kubectl -n rook-ceph describe cephcluster"],
   StartingMDSs: ["outage", logs[1]],

@@ -59,7 +59,9 @@ export async function warningsAbout(
       (job) => hasNoPod(job, pods) && now - timeOf(job.metadata.creationTimestamp) > patience.jobMs,
     ),
   ];
-  const isWarning = ({ type }: Event) => type === "Warning";
+  // a silent Pod has its node, so the scheduler's warnings are outdated
+  const isWarning = ({ type, reason }: Event) =>
+    type === "Warning" && reason !== "FailedScheduling";
   // the last warning about a container that its probe restarts is that of the back-off
   const isOfProbe = ({ status }: Pod) => {
     const ends = (status?.containerStatuses ?? []).flatMap(

@@ -13,7 +13,7 @@ export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refu
 export { findingsOf } from "./osd/devices/findings.ts";
 export { explainOsdExit, withoutRemoval } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
-export { closedNodes } from "./pass/closure.ts";
+export { closedNodes, closureOf } from "./pass/closure.ts";
 export { apps } from "./pass/names.ts";
 export {
   firstKernelWith,

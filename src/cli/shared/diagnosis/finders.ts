@@ -6,6 +6,7 @@ import { snapshotProblems } from "./applications/snapshot-problems.ts";
 import { unreadyPodProblems } from "./applications/unready-pods.ts";
 import { checkTopics } from "./health-checks/table.ts";
 import type { Observed } from "./observe.ts";
+import { isOperatorStarting } from "./planned-work.ts";
 import type { Problem } from "./problem.ts";
 import { clusterProblems, gapProblems, oldHealthProblems } from "./problems/blind-spots.ts";
 import { cephProblems } from "./problems/ceph.ts";
@@ -31,6 +32,7 @@ import { fenceProblems, needsReboot } from "./problems/fences.ts";
 import { goneVolumeProblems } from "./problems/gone-volumes.ts";
 import { hazardProblems, movedPrimaryProblems } from "./problems/hazards.ts";
 import { hostnameProblems } from "./problems/hostnames.ts";
+import { maintenanceProblems } from "./problems/maintenance.ts";
 import { cephCauses } from "./problems/missed-daemons.ts";
 import { missingOsdProblems } from "./problems/missing-osds.ts";
 import {
@@ -56,7 +58,9 @@ export interface Facts {
   readonly isOperatorDown: boolean;
   readonly states: readonly ObjectState[];
   readonly ofObjects: ReturnType<typeof objectProblems>;
-  /** The daemons whose Pods are not ready. */
+  /** The daemons that wait for a node in maintenance. */
+  readonly drained: readonly Away[];
+  /** The other daemons whose Pods are not ready. */
   readonly away: readonly Away[];
   /** Those of them that fail by themselves, and those that fail because Ceph does not serve. */
   readonly failing: readonly Away[];
@@ -178,6 +182,12 @@ export const finders: readonly Finder[] = [
     find: ({ seen }) => cephCauses(seen),
     explains: ["osd", "flags", "mds"],
     follows: ["mds"],
+  },
+  {
+    name: "nodes in maintenance",
+    find: ({ seen, drained }) => maintenanceProblems(seen, drained),
+    explains: ["node", ...anyDaemon],
+    follows: ["recovery"],
   },
   {
     name: "objects that may be causes",
@@ -318,14 +328,17 @@ export function factsOf(seen: Observed): Facts {
   const operator = operatorState(seen);
   const isOperatorDown = operator.type === "down";
   const states = objectStates(seen);
-  const away = daemonsAway(seen);
+  const { drained = [], away = [] } = Object.groupBy(daemonsAway(seen), ({ drainedNodes }) =>
+    drainedNodes.length > 0 ? "drained" : "away",
+  );
   const isCephInTheWay = obstaclesOf(seen).length > 0;
   const unfenced = away.filter(({ node }) => !needsReboot(seen, node));
   const { failing = [], hindered = [] } = Object.groupBy(unfenced, ({ needsCeph }) =>
     needsCeph && isCephInTheWay ? "hindered" : "failing",
   );
-  const ofObjects = objectProblems(seen, states, isOperatorDown);
-  return { seen, operator, isOperatorDown, states, ofObjects, away, failing, hindered };
+  const areStale = isOperatorDown && !isOperatorStarting(seen, operator);
+  const ofObjects = objectProblems(seen, states, areStale);
+  return { seen, operator, isOperatorDown, states, ofObjects, drained, away, failing, hindered };
 }
 
 /** The problems of all finders. Each comes after all that may cause it. */

@@ -42,6 +42,8 @@ export interface Problem extends Finding {
   readonly isOfTenant?: boolean;
   /** Set if its effects are a normal part of it, however severe they would be elsewhere. */
   readonly expectsEffects?: boolean;
+  /** Set for planned work. A fault beside it is a second failure, and none of its effects. */
+  readonly isPlanned?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** It is an effect of an earlier problem that `explains` one of the topics that it `follows`. */
@@ -80,10 +82,13 @@ export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
   for (const problem of problems) {
     const { follows = [], explains = [], isOfTenant = false } = problem;
     const severity = isOfTenant && problem.severity === "outage" ? "fault" : problem.severity;
+    const isFailure = severity === "fault" && problem.isCheck !== true;
     const group =
       follows.length === 0
         ? undefined
-        : groups.find(({ topics }) => follows.some((topic) => topics.has(topic)));
+        : groups
+            .filter((each) => !(isFailure && each.cause.isPlanned && each.severity === "progress"))
+            .find(({ topics }) => follows.some((topic) => topics.has(topic)));
     if (group === undefined) {
       groups.push({ severity, cause: problem, effects: [], topics: new Set(explains) });
       continue;

@@ -29,7 +29,7 @@ export const catalog = {
     },
     OperatorDown: {
       meaning:
-        "The operator does not run, or does not renew its Lease. Ceph keeps running, but nothing is repaired, and the status of every object is stale.",
+        "The operator does not run, or does not renew its Lease. Ceph keeps running, but nothing is repaired, and the status of every object is stale. While Kubernetes replaces its Pod without an error, this is progress for 5 minutes.",
       remedy: "Repair or start its Deployment.",
     },
     OperatorCutOff: {
@@ -122,6 +122,11 @@ export const catalog = {
     NodeNotReady: {
       meaning: "A node with daemons or volumes of the cluster is not ready.",
       remedy: "Bring it back, or see [Dead nodes](../dead-nodes.md).",
+    },
+    NodeInMaintenance: {
+      meaning:
+        "Evicted daemons wait for a cordoned node, which may be off. This is progress, or an outage if clients are stopped. It turns into the fault `DaemonDown` or `NodeNotReady` after `osdMaintenanceTimeout`, or if the node is lost before its daemons and volumes have left it.",
+      remedy: "Stop no other node, and uncordon this one when its maintenance is over.",
     },
     NodeUnwell: {
       meaning:

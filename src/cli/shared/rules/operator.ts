@@ -28,11 +28,11 @@ export interface OperatorProgram {
 
 /**
  * Whether the operator works. `unknown`: nothing shows that one has ever run, or the user may not
- * look.
+ * look. `isOnlyUnready`: no Pod is ready, and Kubernetes reports no error but that of a probe.
  */
 export type OperatorState =
   | { readonly type: "running" | "unknown" }
-  | { readonly type: "down"; readonly trouble: Trouble };
+  | { readonly type: "down"; readonly trouble: Trouble; readonly isOnlyUnready?: boolean };
 
 /** The fields that configure a Pod that no spec of the operator's kinds describes. */
 export const ownFields = { resources: "resources", placement: "placement" } as const;
@@ -99,12 +99,12 @@ export function operatorState(
     return down({ what: "is not installed", since, help: helpToInstall });
   const help = [advise("see", operatorLog(seen))];
   if (standing === "hanging") return down({ what: "does not renew its Lease", since, help });
-  const trouble = deploymentTrouble(deployment, pods, { ...seen, fields: ownFields }) ?? {
-    what: "is not ready",
-    since: undefined,
-    help,
+  const found = deploymentTrouble(deployment, pods, { ...seen, fields: ownFields });
+  const trouble = found ?? { what: "is not ready", since: undefined, help };
+  return {
+    ...down({ ...trouble, help: helpToStart(deployment, leader, adviceOf(trouble)) }),
+    isOnlyUnready: found === undefined || found.code === "failsProbe",
   };
-  return down({ ...trouble, help: helpToStart(deployment, leader, adviceOf(trouble)) });
 }
 
 /** The `usual` remedy for an operator that does not run, unless its start may do harm. */

@@ -72,7 +72,6 @@ export const clusterReasons = {
       "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
-    severity: "fault",
     meaning:
       "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
     helps:

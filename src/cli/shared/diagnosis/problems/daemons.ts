@@ -12,7 +12,7 @@ import { mayBeKilled } from "../../../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../../../daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../../../daemons/lookups.ts";
-import { boundTo, isReady, readySince } from "../../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded, isReady, readySince, timeOf } from "../../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../../daemons/pod/scale.ts";
 import {
   explainMonExit,
@@ -29,6 +29,12 @@ import { plural, sayAre, sayObjects } from "../../../../text.ts";
 import { operatorName } from "../../cluster/operator.ts";
 import { isRook, type OperatorState, ownFields } from "../../rules/operator.ts";
 import { isUnready, type Observed } from "../observe.ts";
+import {
+  awaitsScheduler,
+  drainedNodesOf,
+  isOperatorStarting,
+  scheduledAt,
+} from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { allDaemonTopics, daemonTopic, type Topic } from "../topics.ts";
 import { fitsNoNode, sayAffinity, tiedVolumesOf } from "../volume-affinity.ts";
@@ -47,7 +53,12 @@ export interface Away {
   readonly pod: Stored<Pod> | undefined;
   /** Undefined while it starts normally. */
   readonly trouble: Trouble | undefined;
-  /** Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none. */
+  /** The nodes in maintenance for which it waits. */
+  readonly drainedNodes: readonly Stored<Node>[];
+  /**
+   * Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none, or if
+   * that is about to get its node.
+   */
   readonly since: number | undefined;
   /**
    * Whether it is a mere client of Ceph, such as an RGW, whose program has started. It then fails
@@ -73,6 +84,27 @@ function isGoing(seen: Observed, deployment: Deployment): boolean {
 }
 
 /**
+ * Of a daemon's unready Pods, the one that shows best why it is away. A Pod that ends says less
+ * than its successor, unless it is left on a lost node.
+ */
+function tellingPod({ nodes }: Observed, pods: readonly Stored<Pod>[]): Stored<Pod> | undefined {
+  const isStranded = ({ spec }: Pod) =>
+    named(nodes, spec?.nodeName).some((node) => nodeTrouble(node) !== undefined);
+  const alive = pods.filter((pod) => !hasEnded(pod));
+  return (
+    alive.find(isStranded) ??
+    alive.find(({ metadata }) => metadata.deletionTimestamp === undefined) ??
+    pods[0]
+  );
+}
+
+/** A deleted Pod may keep its old condition `Ready`, and none starts before it has a node. */
+function awaySince({ now }: Observed, pod: Pod): number {
+  const deleted = Math.min(now, timeOf(pod.metadata.deletionTimestamp) ?? 0);
+  return Math.max(readySince(pod), scheduledAt(pod), deleted);
+}
+
+/**
  * The daemons that are away, in the order of their types. Those that the operator is removing are
  * no problem.
  */
@@ -80,13 +112,15 @@ export function daemonsAway(seen: Observed): Away[] {
   const away = (type: DaemonType, deployment: Stored<Deployment>): Away => {
     const { name: deploymentName, labels } = deployment.metadata;
     const id = labels?.["ceph_daemon_id"] ?? deploymentName;
-    const pod = labelled(seen.pods, "ceph_daemon_id", id).find(
+    const unready = labelled(seen.pods, "ceph_daemon_id", id).filter(
       (each) => appOf(each) === type.app && !isReady(each),
     );
+    const pod = tellingPod(seen, unready);
     const [node] = pod?.spec?.nodeName
       ? named(seen.nodes, pod.spec.nodeName)
       : withHostname(seen.nodes, boundTo(deployment) ?? "");
-    const found = daemonTrouble(seen, deploymentName, type.fields);
+    const isReturning = pod !== undefined && awaitsScheduler(seen, pod);
+    const found = isReturning ? undefined : daemonTrouble(seen, deploymentName, type.fields);
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
     const hasStarted =
       pod?.status?.containerStatuses?.some(
@@ -94,7 +128,9 @@ export function daemonsAway(seen: Observed): Away[] {
       ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
-    return { name, type, deployment, node, pod, trouble, since: pod && readySince(pod), needsCeph };
+    const since = pod && !isReturning ? awaySince(seen, pod) : undefined;
+    const drainedNodes = pod === undefined ? [] : drainedNodesOf(seen, pod);
+    return { name, type, deployment, node, pod, trouble, drainedNodes, since, needsCeph };
   };
   return daemonTypes.flatMap((type) =>
     labelled(seen.deployments, "app", type.app)
@@ -105,7 +141,9 @@ export function daemonsAway(seen: Observed): Away[] {
 }
 
 const isOnLostNode = ({ node }: Away) => node !== undefined && nodeTrouble(node) !== undefined;
-const typesOf = (daemons: readonly Away[]) => [
+
+/** The topics that the absence of these daemons explains. */
+export const typesOf = (daemons: readonly Away[]): Topic[] => [
   ...new Set(daemons.map(({ type }) => daemonTopic(type.type))),
 ];
 
@@ -346,7 +384,7 @@ export function restartProblems(seen: Observed): Problem[] {
  * Ceph has no health check for a store without RGWs. It reports what the loss of other daemons
  * causes.
  */
-function harmOf(
+export function harmOf(
   seen: Observed,
   daemons: readonly Away[],
 ): { readonly severity: "outage" | "fault"; readonly claims: string[] } {
@@ -449,6 +487,17 @@ export function outProblems(seen: Observed): Problem[] {
 /** An operator that is down explains every status, because none is current. */
 export function operatorProblems(seen: Observed, state: OperatorState): Problem[] {
   if (state.type !== "down") return [];
+  if (isOperatorStarting(seen, state))
+    return [
+      {
+        severity: "progress",
+        code: "OperatorDown",
+        summary: "The operator is starting in a new Pod",
+        detail: "Ceph keeps running, and changes wait until that Pod is ready",
+        help: [helpToWait],
+        follows: ["operatorNode", "namespace"],
+      },
+    ];
   const pod = seen.operator?.pods.find((each) => !isReady(each));
   return groupTroubles([{ name: "The operator", pod, trouble: state.trouble }], () => ({
     severity: "fault",

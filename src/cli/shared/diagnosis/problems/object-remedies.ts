@@ -25,9 +25,10 @@ import { isRook, operatorLog } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { failingContainersOf } from "../involved.ts";
 import { isUnready, type Observed } from "../observe.ts";
+import { hasDrainedDaemons, scheduledAt } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
-import { isWellUnderRook } from "../rook/status.ts";
+import { isWellUnderRook, unseen } from "../rook/status.ts";
 import { certificateOf } from "./certificates.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
@@ -180,9 +181,10 @@ const idleMs = 120_000;
  * the wiping of a disk may take hours.
  */
 function stallOf(
-  { ceph, cluster, causes, deployments, now }: Observed,
+  seen: Observed,
   { definition, object, reason, since }: ObjectState,
 ): string | undefined {
+  const { ceph, cluster, causes, deployments, now } = seen;
   const states =
     ceph.type === "answered"
       ? ceph.health.status.pgmap.pgs_by_state.map(({ state_name }) => state_name)
@@ -194,6 +196,7 @@ function stallOf(
   if (object === cluster && isWiping) return undefined;
   // the daemons of all kinds are updated in one order
   const hasDaemons = (definition.daemonTypes ?? []).length > 0;
+  if (hasDaemons && hasDrainedDaemons(seen)) return undefined;
   if (hasDaemons && states.some((each) => /backfilling|recovering|peering|activating/.test(each)))
     return undefined;
   if (reason === "RemovingOSDs" && states.some((each) => /remapped|undersized/.test(each)))
@@ -208,13 +211,19 @@ function stallOf(
   const conditions = hasDaemons
     ? deployments.flatMap(({ status }) => status?.conditions ?? [])
     : [];
+  const operatorStarts = (seen.operator?.pods ?? []).map(({ metadata }) =>
+    Date.parse(metadata.creationTimestamp),
+  );
   const changed = Math.max(
     began ?? now,
+    ...(hasDaemons ? seen.pods.map(scheduledAt) : []),
+    // a new operator, as after the move from Rook, has yet to see objects of any age
+    ...(reason === unseen.reason ? operatorStarts : []),
     ...conditions.flatMap(({ lastUpdateTime }) => timeOf(lastUpdateTime) ?? []),
   );
   const isIdle =
     object === cluster &&
-    /^(Starting|Updating)/.test(reason) &&
+    /^(Starting|Updating|NodeDrained)/.test(reason) &&
     causes.jobs.length === 0 &&
     !deployments.some(isUnready);
   const limitMs = isIdle ? idleMs : patienceMs;

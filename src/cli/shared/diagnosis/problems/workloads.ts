@@ -28,6 +28,7 @@ import { ownFields } from "../../rules/operator.ts";
 import { topicOf } from "../applications/cause.ts";
 import { lastTimeOf } from "../applications/waits.ts";
 import { isUnready, type Observed } from "../observe.ts";
+import { hasJustReturned } from "../planned-work.ts";
 import type { Problem } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook } from "../rook/status.ts";
@@ -233,6 +234,8 @@ export function lastingTrouble(seen: Observed, pod: Stored<Pod>): Trouble | unde
     (isRemnant &&
       (now - since > rememberedMs || /Shutdown|^Terminated$/.test(status?.reason ?? "")))
   )
+    return undefined;
+  if (named(seen.nodes, pod.spec?.nodeName).some((node) => hasJustReturned(seen, node, pod)))
     return undefined;
   const isSuccessor = (peer: Stored<Pod>) =>
     peer.metadata.creationTimestamp >= metadata.creationTimestamp;

@@ -1,0 +1,186 @@
+import { describe, expect, test } from "@jest/globals";
+import { problemsOf } from "../../../../test/support/application-scene.ts";
+import { drainNode } from "../../../../test/support/drain-node.ts";
+import {
+  commandsOf,
+  namespace,
+  rbd,
+  screen,
+  statusScene,
+} from "../../../../test/support/status-scene.ts";
+import { keyOf } from "../../../../test/support/store-objects.ts";
+import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { Deployment, Node, Pod } from "../../../kube/index.ts";
+import { disksAnnotation, powerAnnotation } from "../../../simkube/index.ts";
+import type { Status } from "./decide.ts";
+
+const verdictsOf = (status: Status) =>
+  problemsOf(status).map(({ severity, code }) => `${severity} ${code}`);
+
+async function plannedScene() {
+  const scene = await statusScene();
+  const { world, kube, look, after } = scene;
+  // in a new cluster, more counts as progress
+  await world.clock.advance(3_600_000);
+  const annotate = (name: string, annotations: object) =>
+    kube.mergePatch(Node, { name }, { metadata: { annotations } });
+  const change = (spec: object) => kube.mergePatch(CephCluster, keyOf(namespace), { spec });
+  /** Looks now and after each step, and expects that no status asks for help. */
+  const calmFor = async (seconds: number, step: number) => {
+    let status = await look();
+    for (let passed = 0; ; passed += step) {
+      expect(screen(status)).not.toMatch(/needs your help|has an outage/);
+      if (passed >= seconds) return status;
+      status = await after(step, step);
+    }
+  };
+  return {
+    ...scene,
+    annotate,
+    change,
+    calmFor,
+    drain: (name: string) => drainNode(world.sim.store, world.clock, name),
+    power: (name: string, to: "on" | "off") => annotate(name, { [powerAnnotation]: to }),
+    cordon: (name: string, unschedulable: boolean) =>
+      kube.mergePatch(Node, { name }, { spec: { unschedulable } }),
+  };
+}
+
+describe("a drain", () => {
+  test.each(["node1", "node2"])("and a long reboot of %s are progress", async (node) => {
+    const { change, calmFor, drain, power, cordon } = await plannedScene();
+    await change({ disruptionManagement: { managePodBudgets: true } });
+    await calmFor(10, 10);
+    const draining = drain(node);
+    await calmFor(4, 1);
+    await calmFor(40, 10);
+    expect(draining.isDone()).toBe(true);
+
+    await power(node, "off");
+    const off = await calmFor(1500, 300);
+    expect(verdictsOf(off)).toEqual(["progress NodeInMaintenance"]);
+    expect(commandsOf(off)).toEqual([`kubectl uncordon ${node}`]);
+
+    await power(node, "on");
+    await calmFor(10, 10);
+    await cordon(node, false);
+    await calmFor(4, 1);
+    expect(verdictsOf(await calmFor(90, 15))).toEqual([]);
+  });
+
+  async function drained() {
+    const scene = await plannedScene();
+    scene.drain("node2");
+    expect(verdictsOf(await scene.after(60))).toEqual(["progress NodeInMaintenance"]);
+    return scene;
+  }
+
+  test.each([
+    ["on", "fault DaemonDown"],
+    ["off", "fault NodeNotReady"],
+  ] as const)("that outlasts its time with the node %s is the %s", async (to, verdict) => {
+    const { change, power, after } = await drained();
+    await change({ disruptionManagement: { osdMaintenanceTimeout: 5 } });
+    await power("node2", to);
+
+    expect(verdictsOf(await after(300, 150))).toEqual([verdict]);
+  });
+
+  test("does not excuse a dead node that still has a volume", async () => {
+    const { kube, power, after } = await drained();
+    const status = {
+      volumesAttached: [{ name: `kubernetes.io/csi/${rbd}^block`, devicePath: "" }],
+    };
+    await kube.mergePatch(Node, { name: "node2" }, { status }, { subresource: "status" });
+    await power("node2", "off");
+
+    expect(problemsOf(await after(60))).toMatchObject([
+      { severity: "fault", code: "NodeNotReady", claims: ["shop/db"] },
+    ]);
+  });
+
+  test("does not excuse a node that has died first", async () => {
+    const { drain, power, after } = await plannedScene();
+    await power("node2", "off");
+    await after(120, 60);
+    drain("node2");
+
+    expect(verdictsOf(await after(60))).toEqual(["fault NodeNotReady"]);
+  });
+
+  test("does not excuse a node that has died with a mere cordon", async () => {
+    const { cordon, power, after } = await plannedScene();
+    await cordon("node2", true);
+    await power("node2", "off");
+
+    expect(verdictsOf(await after(600, 200))[0]).toBe("fault NodeNotReady");
+  });
+
+  test("leaves a warning of the scheduler, which says nothing about a slow start", async () => {
+    const { world, cordon, calmFor } = await drained();
+    const warning = { reason: "FailedScheduling", message: "1 node(s) were unschedulable" };
+    world.sim.faults.onStart(() => ({ type: "stuck", warning }));
+    await cordon("node2", false);
+
+    expect((await calmFor(40, 20)).state).toBe("progress");
+  });
+
+  test("stands below a disk that fails elsewhere", async () => {
+    const { annotate, after } = await drained();
+    await annotate("node3", { [disksAnnotation]: "" });
+
+    expect(verdictsOf(await after(140))).toEqual([
+      "outage DaemonDown",
+      "progress NodeInMaintenance",
+    ]);
+  });
+
+  test("of a second node by force, which ends the quorum, is an outage", async () => {
+    const { kube, cordon, world, look } = await drained();
+    await cordon("node3", true);
+    for (const { metadata } of await kube.list(Pod, { fields: { "spec.nodeName": "node3" } }))
+      await kube.delete(Pod, metadata);
+    await world.clock.advance(60_000);
+    const status = await look();
+
+    expect(verdictsOf(status)[0]).toBe("outage NodeInMaintenance");
+    expect(commandsOf(status)).toContain("kubectl uncordon node3");
+  });
+});
+
+describe("a new Pod of the operator", () => {
+  const app = "rook-ceph-operator";
+
+  test("is progress during a roll-out", async () => {
+    const { kube, world, look } = await plannedScene();
+    const strategy = { type: "Recreate", rollingUpdate: null };
+    const template = { metadata: { annotations: { restarted: "now" } } };
+    await kube.mergePatch(Deployment, keyOf(app), { spec: { strategy, template } });
+    const verdicts = new Set<string>();
+    for (let step = 0; step < 10; step += 1) {
+      await world.clock.advance(500);
+      for (const verdict of verdictsOf(await look())) verdicts.add(verdict);
+    }
+
+    expect([...verdicts]).toEqual(["progress OperatorDown"]);
+  });
+
+  const unready = {
+    type: "stuck",
+    warning: { reason: "Unhealthy", message: "Readiness probe failed" },
+  } as const;
+
+  test.each([
+    [unready, 60, "progress"],
+    [unready, 330, "fault"],
+    [{ type: "crash", exitCode: 1, message: "" }, 20, "fault"],
+  ] as const)("with %j is, after %d s, %s", async (fault, seconds, severity) => {
+    const { kube, world, look } = await plannedScene();
+    world.sim.faults.onStart(() => fault);
+    for (const { metadata } of await kube.list(Pod, { labels: { app } }))
+      await kube.delete(Pod, metadata);
+    await world.clock.advance(seconds * 1000);
+
+    expect(verdictsOf(await look())).toEqual([`${severity} OperatorDown`]);
+  });
+});

@@ -1,0 +1,115 @@
+// Tells planned work from a failure. Each rule needs a sign of that work, and ends after the time
+// that the work may take.
+
+import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
+import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
+import { withHostname } from "../../../daemons/lookups.ts";
+import { hasEnded, readySince, timeOf } from "../../../daemons/pod/pods.ts";
+import { hostnameOf, matchesAffinity } from "../../../daemons/pod/schedulable-nodes.ts";
+import { closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
+import type { Node, Pod, Stored } from "../../../kube/index.ts";
+import type { OperatorState } from "../rules/operator.ts";
+import type { Observed } from "./observe.ts";
+import { claimsOnNodes } from "./problems/claims.ts";
+
+/** Milliseconds within which a new Pod of the operator has pulled its image, and is ready. */
+const operatorStartMs = 300_000;
+/** Milliseconds within which a node that is ready again loses its taints, and starts its Pods. */
+const returnMs = 120_000;
+/** Milliseconds by which the taint with the time of a cordon may follow the first eviction. */
+const taintDelayMs = 10_000;
+
+/** Milliseconds for which a drained node may stay away. */
+export const maintenanceMsOf = ({ cluster }: Observed): number =>
+  withDefaults(cluster?.spec ?? {}).disruptionManagement.osdMaintenanceTimeoutMs;
+
+const schedulingOf = ({ status }: Pod) =>
+  status?.conditions?.find(({ type }) => type === "PodScheduled");
+
+/** When a Pod got its node, in milliseconds since 1970; 0 if it has none, or does not say. */
+export function scheduledAt(pod: Pod): number {
+  const scheduling = schedulingOf(pod);
+  return scheduling?.status === "True" ? (timeOf(scheduling.lastTransitionTime) ?? 0) : 0;
+}
+
+/** Whether a node has just become ready, while this Pod was waiting for it. */
+export function hasJustReturned({ now }: Observed, node: Node, pod: Pod): boolean {
+  const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
+  const since = timeOf(ready?.lastTransitionTime) ?? 0;
+  return ready?.status === "True" && readySince(pod) < since && now - since < returnMs;
+}
+
+/** A cordoned node may be off, unless it has failed first, or still has applications' volumes. */
+function isInMaintenance(seen: Observed, node: Stored<Node>): boolean {
+  if (!node.spec?.unschedulable || fenceTrouble(node) !== undefined) return false;
+  const lost = nodeTrouble(node);
+  if (lost === undefined) return true;
+  const hasFailedFirst = (lost.since ?? 0) < (closureOf(node)?.since ?? 0);
+  return !hasFailedFirst && claimsOnNodes(seen, [node]).length === 0;
+}
+
+const hostnameFor = ({ spec }: Pod) => spec?.nodeSelector?.["kubernetes.io/hostname"];
+
+/** The nodes that a Pod without a node may get; none once it has waited longer than a drain may. */
+function awaitedNodes(seen: Observed, pod: Pod): Stored<Node>[] {
+  if (pod.spec?.nodeName || seen.now - readySince(pod) >= maintenanceMsOf(seen)) return [];
+  const hostname = hostnameFor(pod);
+  const nodes = hostname === undefined ? seen.nodes : withHostname(seen.nodes, hostname);
+  return nodes.filter((node) => matchesAffinity(node, pod.spec?.affinity));
+}
+
+/** The nodes in maintenance for which a Pod waits; none if its absence blocks their own drain. */
+export function drainedNodesOf(seen: Observed, pod: Pod): Stored<Node>[] {
+  const isBlocked = (node: Stored<Node>) =>
+    seen.drains.some(
+      ({ hostnames, missing }) =>
+        hostnames.includes(hostnameOf(node)) &&
+        missing.some(({ metadata }) => metadata.uid === pod.metadata.uid),
+    );
+  // a cordon from long ago, or a later one, has not evicted a Pod that may run on several nodes
+  const hasEvicted = (node: Node) => {
+    const afterMs = readySince(pod) - (closureOf(node)?.since || readySince(pod));
+    const isRefused = schedulingOf(pod)?.status === "False";
+    return isRefused && afterMs > -taintDelayMs && afterMs < maintenanceMsOf(seen);
+  };
+  return awaitedNodes(seen, pod)
+    .filter((node) => isInMaintenance(seen, node) && !isBlocked(node))
+    .filter((node) => hostnameFor(pod) !== undefined || hasEvicted(node));
+}
+
+/** Whether the scheduler has refused a Pod for a cordon or a taint that is gone, or about to go. */
+export function awaitsScheduler(seen: Observed, pod: Pod): boolean {
+  const { message = "" } = schedulingOf(pod) ?? {};
+  const open = awaitedNodes(seen, pod).filter(
+    (node) =>
+      nodeTrouble(node) === undefined && closureOf(node, pod.spec?.tolerations) === undefined,
+  );
+  if (open.length === 0) return false;
+  const hasCordon = seen.nodes.some(({ spec }) => spec?.unschedulable);
+  if (message.includes("unschedulable") && !hasCordon) return true;
+  return (
+    /unschedulable|untolerated taint/.test(message) &&
+    open.some((node) => hasJustReturned(seen, node, pod))
+  );
+}
+
+/** Whether a daemon's Pod waits for the end of a maintenance, or for the scheduler after it. */
+export const hasDrainedDaemons = (seen: Observed): boolean =>
+  seen.pods.some((pod) => drainedNodesOf(seen, pod).length > 0 || awaitsScheduler(seen, pod));
+
+/** Whether Kubernetes is replacing the operator's Pod, and nothing has gone wrong with that. */
+export function isOperatorStarting({ operator, now }: Observed, state: OperatorState): boolean {
+  if (state.type !== "down" || !state.isOnlyUnready) return false;
+  const pods = (operator?.pods ?? []).filter((pod) => !hasEnded(pod));
+  const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const containers = staying.flatMap(({ status }) => status?.containerStatuses ?? []);
+  if (containers.some(({ restartCount }) => restartCount > 0)) return false;
+  const changes =
+    pods.length > 0
+      ? pods.map(({ metadata }) => metadata.deletionTimestamp ?? metadata.creationTimestamp)
+      : [
+          operator?.deployment?.metadata.creationTimestamp,
+          ...(operator?.deployment?.status?.conditions ?? []).map((each) => each.lastUpdateTime),
+        ];
+  return changes.some((at) => now - (timeOf(at) ?? 0) < operatorStartMs);
+}

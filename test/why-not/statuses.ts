@@ -80,7 +80,8 @@ const ofCause: Readonly<Record<string, Expected>> = {
   "a daemon without access to its folder (SELinux)": ["fault", "ROOK_HOSTPATH_REQUIRES_PRIVILEGED"],
   "a mon that runs out of memory": ["fault", "raise resources.mon.limits.memory"],
   "dataDirHostPath cannot be written to": ["fault", "make it writable"],
-  "a failing probe": logs,
+  // a slow start fails that probe too
+  "a failing probe": wait,
   "a daemon's Pod that is refused": ["fault", "create the service account"],
   "a standby mgr that is crash-looping": logs,
   "a missing disk of an OSD": ["fault", "osd.rook.io/remove=yes-really-remove-osd-1"],

@@ -2,6 +2,7 @@ import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import type { Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../../daemons/diagnosis/warnings.ts";
+import { labelled } from "../../../daemons/lookups.ts";
 import { names } from "../../../daemons/names.ts";
 import { type Fence, readFences } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes, operatorKinds } from "../../../kinds/index.ts";
@@ -38,7 +39,7 @@ import { type BlockedDrain, observeDrains } from "./observe/drains.ts";
 import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
-import { observeRestarts } from "./observe/restarts.ts";
+import { hasJustStarted, observeRestarts } from "./observe/restarts.ts";
 import { type DiskSamples, sampleDisks } from "./observe/slow-disks.ts";
 import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
 import { observeUpdate, type UnfinishedUpdate } from "./rook/unfinished-update.ts";
@@ -118,12 +119,13 @@ export async function observe(sources: Sources): Promise<Observed> {
   const operatorNamespace = await findOperatorNamespace(look, mons);
   const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
+  const askingDaemons = observeDaemons(look);
   const [ceph, lists, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
     cluster !== undefined && isExternal(cluster)
       ? ({ type: "notAsked" } as const)
-      : askCeph(look, mons, mons.filter(isUnready).length),
+      : countStoppedMons(look, mons, askingDaemons).then((count) => askCeph(look, mons, count)),
     Promise.all(operatorKinds.map((definition) => listManaged(look, definition, visible))),
-    observeDaemons(look),
+    askingDaemons,
     askingNodes,
     readOperator(look, operatorNamespace),
     read(look, kube.get(ConfigMap, { namespace, name: names.recovery })),
@@ -214,6 +216,23 @@ export async function observe(sources: Sources): Promise<Observed> {
     diskSamples: await sampleDisks(look, ceph, mons),
     gaps: look.gaps,
   };
+}
+
+/**
+ * How many mons do not run. An update goes on once a mon is in quorum, which is before its Pod is
+ * ready, so most mons may be unready beside a quorum.
+ */
+async function countStoppedMons(
+  { clock }: Look,
+  mons: readonly Stored<Deployment>[],
+  askingDaemons: Promise<Pick<Observed, "pods">>,
+): Promise<number> {
+  const unready = mons.filter(isUnready);
+  if (unready.length === 0) return 0;
+  const started = (await askingDaemons).pods.filter((pod) => hasJustStarted(pod, clock.now()));
+  return unready.filter(
+    ({ metadata }) => labelled(started, "mon", metadata.labels?.["mon"] ?? "").length === 0,
+  ).length;
 }
 
 async function readOperator(look: Look, namespace: string): Promise<Observed["operator"]> {

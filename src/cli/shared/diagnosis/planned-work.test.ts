@@ -10,10 +10,12 @@ import {
 } from "../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../test/support/store-objects.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/index.ts";
 import { disksAnnotation, powerAnnotation } from "../../../simkube/index.ts";
 import type { Status } from "./decide.ts";
 
+const alarm = /needs your help|has an outage/;
 const verdictsOf = (status: Status) =>
   problemsOf(status).map(({ severity, code }) => `${severity} ${code}`);
 
@@ -29,13 +31,23 @@ async function plannedScene() {
   const calmFor = async (seconds: number, step: number) => {
     let status = await look();
     for (let passed = 0; ; passed += step) {
-      expect(screen(status)).not.toMatch(/needs your help|has an outage/);
+      expect(screen(status)).not.toMatch(alarm);
       if (passed >= seconds) return status;
       status = await after(step, step);
     }
   };
+  /** The same for the statuses before the one that `isEnd`. */
+  const calmUntil = async (isEnd: (status: Status) => boolean) => {
+    for (let step = 0; step < 100; step += 1) {
+      const status = await after(3, 3);
+      if (isEnd(status)) return status;
+      expect(screen(status)).not.toMatch(alarm);
+    }
+    throw new Error(`the work does not end: ${screen(await look())}`);
+  };
   return {
     ...scene,
+    calmUntil,
     annotate,
     change,
     calmFor,
@@ -48,10 +60,11 @@ async function plannedScene() {
 
 describe("a drain", () => {
   test.each(["node1", "node2"])("and a long reboot of %s are progress", async (node) => {
-    const { change, calmFor, drain, power, cordon } = await plannedScene();
+    const { look, change, calmFor, drain, power, cordon } = await plannedScene();
     await change({ disruptionManagement: { managePodBudgets: true } });
     await calmFor(10, 10);
     const draining = drain(node);
+    expect(screen(await look())).not.toContain("cannot end");
     await calmFor(4, 1);
     await calmFor(40, 10);
     expect(draining.isDone()).toBe(true);
@@ -146,6 +159,60 @@ describe("a drain", () => {
     expect(verdictsOf(status)[0]).toBe("outage NodeInMaintenance");
     expect(commandsOf(status)).toContain("kubectl uncordon node3");
   });
+});
+
+describe("a restart of mons", () => {
+  async function restarted(...ids: string[]) {
+    const scene = await plannedScene();
+    const { world, kube } = scene;
+    const warning = { reason: "Unhealthy", message: "Startup probe failed: no socket" };
+    world.sim.faults.onStart(() => ({ type: "unready", warning }));
+    for (const mon of ids)
+      for (const { metadata } of await kube.list(Pod, { labels: { mon } }))
+        await kube.delete(Pod, metadata);
+    const stateAfter = async (seconds: number) => {
+      await world.clock.advance(seconds * 1000);
+      return (await scene.look()).state;
+    };
+    return { world, stateAfter };
+  }
+
+  test("may fail the startup probe for 90 s", async () => {
+    const { stateAfter } = await restarted("a");
+
+    expect([await stateAfter(60), await stateAfter(80)]).toEqual(["progress", "fault"]);
+  });
+
+  test("may keep Ceph silent for an election, although most are not ready yet", async () => {
+    const { world, stateAfter } = await restarted("a", "b");
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+
+    expect([await stateAfter(15), await stateAfter(30)]).toEqual(["progress", "outage"]);
+  });
+});
+
+test.each([
+  ["an update of Ceph", { cephVersion: { image: "quay.io/ceph/ceph:v20.2.6" } }],
+  [
+    "a rotation of keys",
+    { security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } } },
+  ],
+])("%s asks for no help", async (_work, spec) => {
+  const { change, calmUntil } = await plannedScene();
+  await change(spec);
+
+  expect(verdictsOf(await calmUntil(({ state }) => state !== "progress"))).toEqual([]);
+});
+
+test("the replacement of an OSD asks for no help until its disk is to be swapped", async () => {
+  const { kube, calmUntil } = await plannedScene();
+  const annotations = { "osd.rook.io/replace": "yes-really-replace-osd-1" };
+  await kube.mergePatch(Deployment, keyOf("rook-ceph-osd-1"), { metadata: { annotations } });
+  const status = await calmUntil((each) => JSON.stringify(each).includes("swap it"));
+
+  expect(verdictsOf(status)).toEqual(["fault DevicesRefused"]);
 });
 
 describe("a new Pod of the operator", () => {

@@ -3,12 +3,14 @@
 
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
-import { withHostname } from "../../../daemons/lookups.ts";
-import { hasEnded, readySince, timeOf } from "../../../daemons/pod/pods.ts";
+import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import { labelled, withHostname } from "../../../daemons/lookups.ts";
+import { hasEnded, readySince, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, matchesAffinity } from "../../../daemons/pod/schedulable-nodes.ts";
-import { closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
-import type { Node, Pod, Stored } from "../../../kube/index.ts";
+import { apps, closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
+import type { KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { OperatorState } from "../rules/operator.ts";
+import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
 import { claimsOnNodes } from "./problems/claims.ts";
 
@@ -18,6 +20,8 @@ const operatorStartMs = 300_000;
 const returnMs = 120_000;
 /** Milliseconds by which the taint with the time of a cordon may follow the first eviction. */
 const taintDelayMs = 10_000;
+/** Milliseconds within which the mons notice that one has come or gone, and elect a leader. */
+const electionMs = 30_000;
 
 /** Milliseconds for which a drained node may stay away. */
 export const maintenanceMsOf = ({ cluster }: Observed): number =>
@@ -112,4 +116,27 @@ export function isOperatorStarting({ operator, now }: Observed, state: OperatorS
           ...(operator?.deployment?.status?.conditions ?? []).map((each) => each.lastUpdateTime),
         ];
   return changes.some((at) => now - (timeOf(at) ?? 0) < operatorStartMs);
+}
+
+/** Whether a Pod only fails the probe that waits for its start, and may still do so. */
+export function isStartingSlowly(
+  { now }: Observed,
+  pod: Pod,
+  trouble: Trouble | undefined,
+): boolean {
+  return trouble?.code === "failsProbe" && hasJustStarted(pod, now);
+}
+
+/** Whether the Pod of a mon is being replaced, so that the mons may be electing a leader. */
+export function isMonRestarting({ workloads, deployments, now }: Observed): boolean {
+  const createdAt = ({ metadata }: KubeObject) => timeOf(metadata.creationTimestamp) ?? 0;
+  return labelled(workloads.pods, "app", apps.mon).some((pod) => {
+    const { deletionTimestamp, labels } = pod.metadata;
+    const [deployment] = labelled(deployments, "mon", labels?.["mon"] ?? "");
+    const isSuccessor =
+      deployment !== undefined && createdAt(pod) - createdAt(deployment) > electionMs;
+    const started = hasJustStarted(pod, now) ? runningSince(pod) : undefined;
+    const changed = timeOf(deletionTimestamp) ?? (isSuccessor ? (started ?? createdAt(pod)) : 0);
+    return now - changed < electionMs;
+  });
 }

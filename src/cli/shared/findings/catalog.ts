@@ -145,7 +145,7 @@ export const catalog = {
     },
     DaemonStarting: {
       meaning:
-        "The Pod of a daemon is not ready, and Kubernetes reports no error. After 15 minutes, this is a fault.",
+        "The Pod of a daemon is not ready, and Kubernetes reports no error. A probe may fail in the first 90 s. After 15 minutes, this is a fault.",
       remedy: "Wait, and then read the Pod's events and log.",
     },
     PodRestarting: {
@@ -183,7 +183,7 @@ export const catalog = {
     },
     CephUnreachable: {
       meaning:
-        "Most mons run, but Ceph has not answered the command within 7 s. The figures then are from the CephCluster's status. As the reason of an object, it is a fault once all of Ceph has been well for 2 minutes: the operator then lacks a way to the OSDs or gateways.",
+        "Most mons run, but Ceph has not answered the command within 7 s. For 30 s after the Pod of a mon was replaced, this is progress. The figures then are from the CephCluster's status. As the reason of an object, it is a fault once all of Ceph has been well for 2 minutes: the operator then lacks a way to the OSDs or gateways.",
       remedy: "Read the logs of the mons, and check the network between their nodes.",
     },
     MonsCutOff: {

@@ -20,8 +20,8 @@ import { type Look, readFact } from "../../cluster/look.ts";
 import { type CheckFacts, observeChecks } from "../health-checks/observe.ts";
 
 /**
- * `hasMajority`: the Pods of most mons are ready. Ceph is not asked if it is external or has no
- * mons, or if the user lacks a right.
+ * `hasMajority`: the Pods of most mons are ready, or have just started. Ceph is not asked if it is
+ * external or has no mons, or if the user lacks a right.
  */
 export type CephAnswer =
   | {
@@ -43,14 +43,14 @@ export type CephAnswer =
  */
 const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
 
-/** Asks Ceph through the Pods of its mons, of which `unready` are not ready. */
+/** Asks Ceph through the Pods of its mons, of which `stopped` do not run. */
 export async function askCeph(
   look: Look,
   mons: readonly Stored<Deployment>[],
-  unready: number,
+  stopped: number,
 ): Promise<CephAnswer> {
   if (mons.length === 0) return { type: "notAsked" };
-  const hasMajority = unready * 2 < mons.length;
+  const hasMajority = stopped * 2 < mons.length;
   const reached = await readFact(look, reachCeph(look, look.namespace, mons));
   const connection = known(reached);
   if (connection === undefined)

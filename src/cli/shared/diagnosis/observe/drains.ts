@@ -1,7 +1,7 @@
 // Reads the disruption budgets for which a drain waits.
 
 import { selects } from "../../../../daemons/pod/label-selector.ts";
-import { hasEnded, isReady, readySince } from "../../../../daemons/pod/pods.ts";
+import { hasEnded, isReady } from "../../../../daemons/pod/pods.ts";
 import {
   closedNodes,
   type ExhaustedBudget,
@@ -16,6 +16,7 @@ import {
   type Stored,
 } from "../../../../kube/index.ts";
 import { type Look, read } from "../../cluster/look.ts";
+import { unreadySince } from "./restarts.ts";
 
 /** A budget for which a drain waits. */
 export interface BlockedDrain extends ExhaustedBudget {
@@ -53,7 +54,7 @@ export async function observeDrains(
   // every drain uses a budget up for a while, until the Pod runs elsewhere or the operator has made
   // room
   const lasts = ({ missing }: BlockedDrain) =>
-    missing.length === 0 || missing.some((pod) => now - readySince(pod) >= lastingMs);
+    missing.length === 0 || missing.some((pod) => now - unreadySince(pod, now) >= lastingMs);
   return exhaustedBudgets(budgets, { pods, nodes, now })
     .filter(({ hostnames }) => hostnames.length > 0)
     .map((budget) => {

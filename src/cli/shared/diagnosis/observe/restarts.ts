@@ -1,7 +1,7 @@
-// Containers that are ready now, but keep ending. Between two ends, no Deployment and no health
-// check shows them.
+// Restarts of Pods, and containers that are ready now, but keep ending. Between two ends, no
+// Deployment and no health check shows those.
 
-import { isReady, timeOf } from "../../../../daemons/pod/pods.ts";
+import { isReady, readySince, runningSince, timeOf } from "../../../../daemons/pod/pods.ts";
 import type { Pod, Stored } from "../../../../kube/index.ts";
 import type { Look } from "../../cluster/look.ts";
 import { withLastWords } from "../../logs/logs.ts";
@@ -21,6 +21,20 @@ const fewestRestarts = 3;
 const longestRunMs = 6 * 3_600_000;
 /** Milliseconds within which an end counts as a failed start. */
 const startMs = 30_000;
+/** Milliseconds for which a daemon may run before it passes its probes. */
+const warmUpMs = 90_000;
+
+/** Since when an unready Pod is so. One that is deleted may keep its old condition `Ready`. */
+export function unreadySince(pod: Pod, now: number): number {
+  const deleted = Math.min(now, timeOf(pod.metadata.deletionTimestamp) ?? 0);
+  return Math.max(readySince(pod), deleted);
+}
+
+/** Whether a Pod's containers run for the first time, and may not have passed their probes yet. */
+export function hasJustStarted(pod: Pod, now: number): boolean {
+  const hasRestarted = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0);
+  return !hasRestarted && now - (runningSince(pod) ?? 0) < warmUpMs;
+}
 
 /**
  * The ready Pods that keep restarting or were OOMKilled, each as it was just after its last end,

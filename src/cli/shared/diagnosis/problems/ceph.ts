@@ -9,7 +9,8 @@ import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { checkProblems, namedBy } from "../health-checks/problems.ts";
 import { isUnready, type Observed } from "../observe.ts";
-import { type Problem, patienceMs } from "../problem.ts";
+import { isMonRestarting } from "../planned-work.ts";
+import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
 import { allClaims } from "./claims.ts";
@@ -75,7 +76,20 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked")
     return isSilentForOperator && !(cluster && isExternal(cluster)) ? [noQuorum(seen)] : checks;
-  if (!ceph.hasMajority || isSilentForOperator) return [noQuorum(seen)];
+  if (ceph.hasMajority && isMonRestarting(seen))
+    return [
+      {
+        severity: "progress",
+        code: "CephUnreachable",
+        summary: "Ceph does not answer this command while a mon restarts",
+        detail: ceph.words,
+        help: [helpToWait],
+        explains: ["mon"],
+        follows: ["mon"],
+      },
+    ];
+  const lacksMons = !ceph.hasMajority || (knowsDaemons(seen) && !areMostMonsReady(seen));
+  if (lacksMons || isSilentForOperator) return [noQuorum(seen)];
   const help = [
     ...helpWithMons(seen),
     advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`),
@@ -102,8 +116,12 @@ const hasRun = (seen: Observed) => !hasNoDaemon(seen, "app", apps.osd);
 
 function helpWithMons(seen: Observed): Advice[] {
   if (!hasRun(seen)) return [helpFirstMons];
-  const mons = labelled(seen.deployments, "app", apps.mon);
-  return mons.filter(isUnready).length * 2 < mons.length ? [helpRunningMons] : [];
+  return areMostMonsReady(seen) ? [helpRunningMons] : [];
+}
+
+function areMostMonsReady({ deployments }: Observed): boolean {
+  const mons = labelled(deployments, "app", apps.mon);
+  return mons.filter(isUnready).length * 2 < mons.length;
 }
 
 const isNew = (seen: Observed) =>

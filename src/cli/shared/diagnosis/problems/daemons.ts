@@ -12,7 +12,7 @@ import { mayBeKilled } from "../../../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../../../daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../../../daemons/lookups.ts";
-import { boundTo, hasEnded, isReady, readySince, timeOf } from "../../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded, isReady } from "../../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../../daemons/pod/scale.ts";
 import {
   explainMonExit,
@@ -28,11 +28,13 @@ import { shutdownWords } from "../../../../reconcile/cluster/shutdown.ts";
 import { plural, sayAre, sayObjects } from "../../../../text.ts";
 import { operatorName } from "../../cluster/operator.ts";
 import { isRook, type OperatorState, ownFields } from "../../rules/operator.ts";
+import { unreadySince } from "../observe/restarts.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import {
   awaitsScheduler,
   drainedNodesOf,
   isOperatorStarting,
+  isStartingSlowly,
   scheduledAt,
 } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
@@ -98,12 +100,6 @@ function tellingPod({ nodes }: Observed, pods: readonly Stored<Pod>[]): Stored<P
   );
 }
 
-/** A deleted Pod may keep its old condition `Ready`, and none starts before it has a node. */
-function awaySince({ now }: Observed, pod: Pod): number {
-  const deleted = Math.min(now, timeOf(pod.metadata.deletionTimestamp) ?? 0);
-  return Math.max(readySince(pod), scheduledAt(pod), deleted);
-}
-
 /**
  * The daemons that are away, in the order of their types. Those that the operator is removing are
  * no problem.
@@ -120,7 +116,9 @@ export function daemonsAway(seen: Observed): Away[] {
       ? named(seen.nodes, pod.spec.nodeName)
       : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const isReturning = pod !== undefined && awaitsScheduler(seen, pod);
-    const found = isReturning ? undefined : daemonTrouble(seen, deploymentName, type.fields);
+    const shown = daemonTrouble(seen, deploymentName, type.fields);
+    const isOnItsWay = isReturning || (pod !== undefined && isStartingSlowly(seen, pod, shown));
+    const found = isOnItsWay ? undefined : shown;
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
     const hasStarted =
       pod?.status?.containerStatuses?.some(
@@ -128,7 +126,8 @@ export function daemonsAway(seen: Observed): Away[] {
       ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
-    const since = pod && !isReturning ? awaySince(seen, pod) : undefined;
+    const since =
+      pod && !isReturning ? Math.max(unreadySince(pod, seen.now), scheduledAt(pod)) : undefined;
     const drainedNodes = pod === undefined ? [] : drainedNodesOf(seen, pod);
     return { name, type, deployment, node, pod, trouble, drainedNodes, since, needsCeph };
   };

@@ -199,7 +199,11 @@ function stallOf(
   if (hasDaemons && hasDrainedDaemons(seen)) return undefined;
   if (hasDaemons && states.some((each) => /backfilling|recovering|peering|activating/.test(each)))
     return undefined;
-  if (reason === "RemovingOSDs" && states.some((each) => /remapped|undersized/.test(each)))
+  // between two moves, all PGs may wait for their turn
+  const resting = states.filter(
+    (each) => !/(backfill|recovery)_wait/.test(each) || each.includes("toofull"),
+  );
+  if (reason === "RemovingOSDs" && resting.some((each) => /remapped|undersized/.test(each)))
     return "Ceph moves no data, so waiting does not help";
   // nothing says when the spec was changed, or when a phase of Rook began in an object that has
   // been Ready

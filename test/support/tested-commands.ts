@@ -33,7 +33,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // with mounted volumes: test/e2e/csi/shutdown.test.ts
   },
   "docs/disks.md": {
-    "Select disks": "test/e2e/long/task-pages.test.ts",
+    "Select or add disks": "test/e2e/long/task-pages.test.ts",
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
@@ -42,7 +42,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "If the cluster is full": "test/e2e/csi/space.test.ts",
     "Set the limit back": "test/e2e/csi/space.test.ts",
     "See what uses the space": "test/e2e/csi/space.test.ts",
-    "Trim the volumes": "test/e2e/csi/space.test.ts",
+    "Reclaim the space of deleted files": "test/e2e/csi/space.test.ts",
     "Trim at each deletion": "test/e2e/csi/space.test.ts",
     "Delete snapshots": "test/e2e/csi/space.test.ts",
     "Delete Released volumes": "test/e2e/csi/space.test.ts",

@@ -116,7 +116,7 @@ test("a deleted file keeps its space until the volume is trimmed", async () => {
     return counted;
   });
 
-  expect(await follow("Trim the volumes")).toContain("trimmed");
+  expect(await follow("Reclaim the space of deleted files")).toContain("trimmed");
 
   expect((await usageOf("trimmed"))?.used).toBeLessThan(before - freed);
   await eventually("Ceph counts less", async () =>
@@ -142,7 +142,7 @@ test("the command measures snapshots of RBD and counts those of CephFS, until th
   await snapshot("snapped", "rook-ceph-block");
   await snapshot("shared", "rook-cephfs");
   await deleteFile("snapped");
-  await follow("Trim the volumes");
+  await follow("Reclaim the space of deleted files");
 
   process.stdout.write(await follow("See what uses the space"));
   process.stdout.write(await reader.do("jackdaw capacity; jackdaw status || true"));

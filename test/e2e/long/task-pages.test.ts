@@ -72,7 +72,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       kubectl create namespace ${second}
       kubectl -n ${namespace} exec deploy/rook-ceph-operator -- rook rights ${second} | kubectl apply -f -`);
     await applyCeph(second, "CephCluster", clusterName, spec);
-    await follow("docs/disks.md", ["Select disks"]);
+    await follow("docs/disks.md", ["Select or add disks"]);
     await whenReady(second, "cephcluster", clusterName, 300);
   }, timeout);
 

@@ -115,6 +115,12 @@ for (const [words, section] of [
   ["restart node", "operating.html#reboot-add-or-remove-a-node"],
   ["remove osd", "disks.html#replace-or-remove-an-osd"],
   ["uninstall", "operating.html#stop-or-uninstall-the-operator"],
+  ["tear down", "operating.html#stop-or-uninstall-the-operator"],
+  ["S3", "object-storage.html#s3-object-storage"],
+  ["monitor died", "troubleshooting.html#one-mon-is-down"],
+  ["monitoring", "monitoring.html#monitoring-with-prometheus-and-grafana"],
+  ["PVC isn't bound", "volume-problems.html#a-pvc-is-stuck-in-pending-and-is-not-bound"],
+  ["create storage class", "volumes.html#create-a-storageclass"],
 ]) {
   test(`the search for "${words}" has its section among the first three`, () =>
     withPage({ viewport: desktop }, async (page) => {

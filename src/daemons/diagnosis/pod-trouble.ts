@@ -80,7 +80,7 @@ export function podTroubleOf(
       what: "cannot be scheduled",
       since: timeOf(scheduled.lastTransitionTime) ?? readySince(pod),
       detail: schedulingDetail(scheduled.message ?? scheduled.reason ?? "no reason given", pod),
-      help: schedulingHelp(scheduled.message ?? "", fields, pod),
+      help: schedulingHelp(scheduled.message ?? "", fields, pod, node),
     };
   if (pod.status?.phase === "Failed" && pod.status.reason === "DeadlineExceeded")
     return {
@@ -328,7 +328,12 @@ function schedulingDetail(message: string, pod: Pod): string {
     : `${intro}: ${left.join(", ")}`;
 }
 
-function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help {
+function schedulingHelp(
+  message: string,
+  fields: SettingFields,
+  pod: Pod,
+  node: Node | undefined,
+): Help {
   if (/Insufficient|Too many pods/.test(message))
     return `make room on a node, or lower ${fields.resources}.requests`;
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
@@ -338,7 +343,9 @@ function schedulingHelp(message: string, fields: SettingFields, pod: Pod): Help 
   // the message is that of another node
   if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
-  if (/untolerated taint/.test(message))
+  // the message also counts the taints of nodes that the Pod is not meant for
+  const isCordoned = node?.spec?.unschedulable === true && /unschedulable/.test(message);
+  if (/untolerated taint/.test(message) && !isCordoned)
     return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
   if (/unschedulable/.test(message))
     return pinned === undefined

@@ -13,7 +13,8 @@ import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/index.ts";
 import { disksAnnotation, powerAnnotation } from "../../../simkube/index.ts";
-import type { Status } from "./decide.ts";
+import { decide, type Status } from "./decide.ts";
+import { observe } from "./observe.ts";
 
 const alarm = /needs your help|has an outage/;
 const verdictsOf = (status: Status) =>
@@ -136,6 +137,37 @@ describe("a drain", () => {
     await cordon("node2", false);
 
     expect((await calmFor(40, 20)).state).toBe("progress");
+  });
+
+  /** The status of a drained node2, with the scheduler's words and the cordon as given. */
+  async function refusedFor(reasons: string, unschedulable: boolean, laterMs = 0) {
+    const { kube, ceph, clock } = (await drained()).world;
+    const seen = await observe({ kube, connector: ceph, clock, namespace });
+    const message = `0/5 nodes are available: ${reasons}. preemption: not helpful, no victims.`;
+    const status = { conditions: [{ type: "PodScheduled", status: "False", message }] };
+    return decide({
+      ...seen,
+      now: seen.now + laterMs,
+      pods: seen.pods.map((pod) => ({ ...pod, status })),
+      nodes: seen.nodes.map((node) =>
+        node.metadata.name === "node2" ? { ...node, spec: { unschedulable } } : node,
+      ),
+    });
+  }
+
+  test.each([
+    ["1 node(s) were unschedulable, 2 node(s) had untolerated taint(s)", "progress"],
+    ["3 node(s) had untolerated taint(s)", "progress"],
+    ["1 Insufficient memory, 2 node(s) had untolerated taint(s)", "fault"],
+  ])("that has ended, while the scheduler says %s, is %s", async (reasons, state) => {
+    expect((await refusedFor(reasons, false)).state).toBe(state);
+  });
+
+  test("that is overdue is to be ended, whatever taints other nodes have", async () => {
+    const reasons = "1 node(s) were unschedulable, 2 node(s) had untolerated taint(s)";
+    const status = await refusedFor(reasons, true, 3_600_000);
+
+    expect([status.state, ...commandsOf(status)]).toEqual(["fault", "kubectl uncordon node2"]);
   });
 
   test("stands below a disk that fails elsewhere", async () => {

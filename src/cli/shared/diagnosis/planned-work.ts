@@ -6,7 +6,11 @@ import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-troub
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { labelled, withHostname } from "../../../daemons/lookups.ts";
 import { hasEnded, readySince, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
-import { hostnameOf, matchesAffinity } from "../../../daemons/pod/schedulable-nodes.ts";
+import {
+  hostnameOf,
+  matchesAffinity,
+  untoleratedTaint,
+} from "../../../daemons/pod/schedulable-nodes.ts";
 import { apps, closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
 import type { KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { OperatorState } from "../rules/operator.ts";
@@ -91,9 +95,17 @@ export function awaitsScheduler(seen: Observed, pod: Pod): boolean {
   if (open.length === 0) return false;
   const hasCordon = seen.nodes.some(({ spec }) => spec?.unschedulable);
   if (message.includes("unschedulable") && !hasCordon) return true;
+  const [reasons = ""] = message.split("preemption:");
+  const isOnlyClosed =
+    /unschedulable|untolerated taint/.test(reasons) &&
+    reasons
+      .split(", ")
+      .every((each) => /unschedulable|untolerated taint|Pod's node affinity/.test(each));
+  const isOwnAndFree = (node: Node) =>
+    hostnameFor(pod) !== undefined &&
+    untoleratedTaint(node, pod.spec?.tolerations ?? []) === undefined;
   return (
-    /unschedulable|untolerated taint/.test(message) &&
-    open.some((node) => hasJustReturned(seen, node, pod))
+    isOnlyClosed && open.some((node) => isOwnAndFree(node) || hasJustReturned(seen, node, pod))
   );
 }
 

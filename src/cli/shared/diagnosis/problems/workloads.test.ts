@@ -278,6 +278,27 @@ describe("a cluster is healthy with", () => {
     },
   );
 
+  test.each([
+    ["a quick reboot", 590, 0],
+    ["a long reboot", 10, 590],
+  ])("a Pod that starts again after %s, but not for long", async (_reboot, unreadyAt, nodeAt) => {
+    const { addDriverPod, setStatus, setNode, timeAt, look } = await applicationScene();
+    const ready = (status: string, at: number) => [
+      { type: "Ready", status, lastTransitionTime: timeAt(at) },
+    ];
+    const lastState = { terminated: { exitCode: 255, reason: "Unknown" } };
+    await setNode("node1", { conditions: ready("True", nodeAt) });
+    await setStatus(Pod, await addDriverPod("rook-ceph-tools", "node1"), {
+      conditions: ready("False", unreadyAt),
+      containerStatuses: [
+        { name: "main", restartCount: 3, state: waiting("CrashLoopBackOff"), lastState },
+      ],
+    });
+
+    expect(problemsOf(await look(600))).toEqual([]);
+    expect(problemsOf(await look(800))).toMatchObject([{ code: "PodFailing" }]);
+  });
+
   test("an evicted Pod that has a ready successor", async () => {
     const { addDriverPod, setStatus, look } = await applicationScene();
     await setStatus(Pod, await addDriverPod("rook-ceph-tools", "node1", {}), {

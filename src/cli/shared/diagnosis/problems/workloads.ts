@@ -250,10 +250,13 @@ export function lastingTrouble(seen: Observed, pod: Stored<Pod>): Trouble | unde
       !isRemnant && metadata.deletionTimestamp === undefined && now - since >= grace.silentMs;
     return isLate ? { what: "is not ready", since, help: [] } : undefined;
   }
-  // without a probe, a Pod is ready for a moment at each start
+  // without a probe, a Pod is ready for a moment at each start; `Unknown` is the end by a reboot
   const keepsEnding =
     status?.containerStatuses?.some(
-      ({ restartCount, state }) => restartCount >= fewestRepeats && state?.waiting,
+      ({ restartCount, state, lastState }) =>
+        restartCount >= fewestRepeats &&
+        state?.waiting &&
+        lastState?.terminated?.reason !== "Unknown",
     ) === true;
   const isYoung = now - Date.parse(metadata.creationTimestamp) < grace.failingMs;
   if (now - (trouble.since ?? since) < grace.failingMs && (isYoung || !keepsEnding))

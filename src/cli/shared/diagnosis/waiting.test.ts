@@ -62,6 +62,20 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
     expect(status.problems[0]?.remedy.at(-1)?.commands).toEqual(["jackdaw probe --no-volumes"]);
   });
 
+  test("is progress in an election, whose empty quorum has no age", async () => {
+    const { world, look } = await statusScene();
+    await world.clock.advance(600_000);
+    world.ceph.surround(async ({ prefix }, run) => {
+      const answer = (await run()) as CephStatus;
+      const quorum = { quorum: [], quorum_names: [], quorum_age: 86_400 };
+      return prefix === "status" ? { ...answer, ...quorum } : answer;
+    });
+
+    expect(problemsOf(await look())).toMatchObject([
+      { severity: "progress", code: "DaemonNotInCeph" },
+    ]);
+  });
+
   test.each([
     [20, 5, "progress"],
     [100, 5, "fault"],

@@ -1,7 +1,8 @@
 import { observeRoom, type RoomFacts } from "../../../../capacity/observe.ts";
 import { observeUnscaled } from "../../../../capacity/unscaled.ts";
+import type { Ceph } from "../../../../ceph/ceph.ts";
 import { isCephError } from "../../../../ceph/ceph-error.ts";
-import { clusterStatus } from "../../../../ceph/commands/cluster.ts";
+import { type CephStatus, clusterStatus } from "../../../../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../../../../ceph/commands/crush.ts";
 import {
   type CephDevice,
@@ -61,7 +62,7 @@ export async function askCeph(
   for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
     const ceph = withTimeout(connection, timeoutMs);
     try {
-      const health = await observeHealth(ceph, await clusterStatus(ceph), look.clock.now());
+      const health = await observeHealth(ceph, await readStatus(ceph), look.clock.now());
       const { status, osdMap } = health;
       const hasMgr = status.mgrmap.available;
       const askingCrush = orUndefined(crushDump(ceph));
@@ -98,6 +99,15 @@ export async function askCeph(
     }
   }
   return { type: "silent", hasMajority, words };
+}
+
+/**
+ * In an election, a mon answers with an empty quorum, whose age means nothing. Only mons with a
+ * quorum admit a client, so that election has just begun.
+ */
+async function readStatus(ceph: Ceph): Promise<CephStatus> {
+  const status = await clusterStatus(ceph);
+  return status.quorum.length === 0 ? { ...status, quorum_age: 0 } : status;
 }
 
 /**

@@ -3,10 +3,11 @@ import { fieldManager } from "../names.ts";
 
 /** Whether the Pod is ready; a Pod that is being deleted is not. */
 export function isReady(pod: Pod): boolean {
-  return (
-    pod.metadata.deletionTimestamp === undefined &&
-    pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true
-  );
+  return pod.metadata.deletionTimestamp === undefined && hasReadyCondition(pod);
+}
+
+function hasReadyCondition({ status }: Pod): boolean {
+  return status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 }
 
 /**
@@ -38,6 +39,15 @@ export function readySince(pod: Pod): number {
     pod.status?.conditions?.find((c) => c.type === "Ready")?.lastTransitionTime ??
     pod.metadata.creationTimestamp;
   return at === undefined || at === null ? 0 : Date.parse(at);
+}
+
+/**
+ * Since when a Pod is not ready, in milliseconds since 1970. A Pod that is being deleted may keep
+ * its old condition `Ready`; it then counts from the end of its grace period.
+ */
+export function unreadySince(pod: Pod, now: number): number {
+  const deleted = timeOf(pod.metadata.deletionTimestamp);
+  return deleted !== undefined && hasReadyCondition(pod) ? Math.min(now, deleted) : readySince(pod);
 }
 
 /**

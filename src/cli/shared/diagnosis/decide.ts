@@ -238,11 +238,13 @@ function tell(group: ProblemGroup, target: Target): ToldProblem {
     (isWorse ? effects.find((each) => each.severity === severity) : undefined) ?? cause;
   const own = stepsOf(help, target);
   const hasCommand = own.some(({ commands }) => commands.length > 0);
+  const ofCause = cause.lastResort === undefined ? [] : [cause.lastResort];
   const more = [
     ...(hasCommand || fallback === undefined ? [] : [fallback]),
-    ...[cause, ...effects]
+    ...ofCause.filter((each) => !repeats(each, help)),
+    ...effects
       .flatMap(({ lastResort }) => lastResort ?? [])
-      .filter((each) => !repeats(each, help)),
+      .filter((each) => !repeats(each, [...help, ...ofCause])),
     ...offerProbe(code, severity),
   ];
   const notReady = effects.flatMap(({ objects = [] }) => objects);

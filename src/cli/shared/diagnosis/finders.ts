@@ -296,6 +296,7 @@ export const finders: readonly Finder[] = [
       "version",
       "devices",
       "zone",
+      "node",
     ],
   },
   {

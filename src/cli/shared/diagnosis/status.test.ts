@@ -191,7 +191,10 @@ const cases: readonly Case[] = [
     summary: "Node node3 is not ready",
     exitCode: 2,
     claims: ["shop/db"],
-    commands: ["kubectl describe node node3"],
+    commands: [
+      "kubectl describe node node3",
+      "kubectl taint node node3 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+    ],
     cure: (world) => annotate(world, "node3", { [powerAnnotation]: "on" }),
   },
   {

@@ -1,6 +1,6 @@
 import { appOf } from "../../../daemons/labels.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
-import { hasEnded, isReady, readySince } from "../../../daemons/pod/pods.ts";
+import { hasEnded, isReady, unreadySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Node, Pod, PodDisruptionBudget, Stored } from "../../../kube/index.ts";
 import { closureOf } from "../pass/closure.ts";
@@ -65,7 +65,9 @@ export function exhaustedBudgets(
     const [first, ...others] = selected.filter(isReady);
     if (first === undefined) return [];
     const hostnames = [...new Set([first, ...others].flatMap(closedHost))].sort();
-    const isLasting = selected.some((pod) => !isReady(pod) && now - readySince(pod) >= lastingMs);
+    const isLasting = selected.some(
+      (pod) => !isReady(pod) && now - unreadySince(pod, now) >= lastingMs,
+    );
     if (hostnames.length === 0 && !isLasting) return [];
     const isOurs =
       metadata.ownerReferences?.some(({ apiVersion }) => apiVersion.startsWith("ceph.rook.io/")) ===

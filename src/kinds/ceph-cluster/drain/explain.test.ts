@@ -15,5 +15,5 @@ test.each([
   }));
   const pgmap = { pgs_by_state: counts } as CephStatus["pgmap"];
 
-  expect(sayUnclean({ pgmap }).includes("add nodes or lower its size")).toBe(isAdvised);
+  expect(sayUnclean({ pgmap }).includes("jackdaw status says why")).toBe(isAdvised);
 });

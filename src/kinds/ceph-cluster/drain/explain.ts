@@ -75,8 +75,8 @@ export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
   return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
 }
 
-const ifNeverClean =
-  "if a pool has more copies than there are nodes for them, add nodes or lower its size";
+/** PGs are also undersized just after an OSD has returned, so their states justify no change. */
+const ifNeverClean = "if that takes minutes, jackdaw status says why";
 
 /**
  * The budgets that drains wait for, each with its remedy. `status` is undefined while Ceph does not

@@ -129,6 +129,22 @@ describe("the status names the budget that a drain waits for, and a remedy that 
     );
   });
 
+  test("but not for an old Pod that has just been deleted", async () => {
+    const world = await createSettledWorld(threeNodes);
+    await world.clock.advance(600_000);
+    const held = { metadata: { finalizers: ["example.com/slow"] } };
+    for (const { metadata } of await world.kube.list(Pod, { labels: { mon: "b" } })) {
+      await world.kube.mergePatch(Pod, metadata, held);
+      await world.kube.delete(Pod, metadata);
+    }
+    await world.clock.advance(100);
+    await world.reconcile(request);
+
+    const budget = await world.kube.get(PodDisruptionBudget, keyOf("rook-ceph-mon-pdb"));
+    expect(budget?.status?.disruptionsAllowed).toBe(0);
+    expect((await sayOf(world)).message).not.toContain("no drain can evict");
+  });
+
   test("the budget is a user's", async () => {
     const world = await createSettledWorld({
       devices: { node1: ["sdb"] },

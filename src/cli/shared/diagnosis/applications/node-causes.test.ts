@@ -255,6 +255,7 @@ describe("a Pod that cannot mount", () => {
     expect(remediesOf(status)).toMatch(
       /make certain that node node1 is off.*\nkubectl taint node node1 node.kubernetes.io\/out-of-service=/,
     );
+    expect(commandsOf(status).filter((each) => each.includes("taint"))).toHaveLength(1);
   });
 
   test("gets no advice to taint a node that the operator has fenced", async () => {

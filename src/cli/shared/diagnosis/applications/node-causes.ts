@@ -4,11 +4,7 @@
 import { createHash } from "node:crypto";
 import { parseClient } from "../../../../csi/observe/client-addresses.ts";
 import { hasRegistered } from "../../../../csi/observe/drivers.ts";
-import {
-  hasOwnTaint,
-  isOutOfService,
-  outOfService,
-} from "../../../../csi/observe/out-of-service.ts";
+import { hasOwnTaint, isOutOfService } from "../../../../csi/observe/out-of-service.ts";
 import { imageOf, nameOnNodes } from "../../../../csi/observe/volumes.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { nodeTrouble } from "../../../../daemons/diagnosis/node-trouble.ts";
@@ -21,6 +17,7 @@ import { aboutNode, type Finding } from "../../findings/finding.ts";
 import { driverNotOnNode } from "../../rules/drivers.ts";
 import type { Observed } from "../observe.ts";
 import { helpToReboot, needsReboot } from "../problems/fences.ts";
+import { helpToMoveVolumes } from "../problems/move-volumes.ts";
 import {
   becauseOn,
   type Cause,
@@ -163,10 +160,7 @@ function holderCause(seen: Observed, wait: Wait): Cause | undefined {
     return { code: "VolumeOnLostNode", link: "Attach", because, help, follows: [`node ${name}`] };
   }
   if (nodeTrouble(holder) !== undefined) {
-    const lastResort = advise(
-      `to move its volumes, first make certain that node ${name} is off: two nodes that write to one volume destroy its file system. Then`,
-      command`kubectl taint node ${name} ${outOfService}=nodeshutdown:NoExecute`,
-    );
+    const lastResort = helpToMoveVolumes([name]);
     const because = `node ${name}, which is not ready, still has the volume`;
     return {
       code: "VolumeOnLostNode",

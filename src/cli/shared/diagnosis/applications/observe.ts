@@ -22,7 +22,7 @@ import {
   typeOf,
 } from "../../../../csi/observe/volumes.ts";
 import { named } from "../../../../daemons/lookups.ts";
-import { hasEnded, isReady, readySince, runningSince } from "../../../../daemons/pod/pods.ts";
+import { hasEnded, isReady, runningSince, unreadySince } from "../../../../daemons/pod/pods.ts";
 import { isNodeReady } from "../../../../daemons/pod/schedulable-nodes.ts";
 import {
   DaemonSet,
@@ -236,7 +236,7 @@ async function observeWaits(
   );
   const due = subject === undefined ? waits.filter((wait) => isOverdue(wait, now)) : waits;
   const isLate = (pod: Stored<Pod>) =>
-    !isReady(pod) && !hasEnded(pod) && now - readySince(pod) >= patience.silentMs;
+    !isReady(pod) && !hasEnded(pod) && now - unreadySince(pod, now) >= patience.silentMs;
   const hasOwnVolume = (pod: Stored<Pod>) => podWaits(csi, pod, "use").length > 0;
   return {
     subject,

@@ -3,7 +3,7 @@
 
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
-import { isReady, readySince } from "../../../../daemons/pod/pods.ts";
+import { isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
 import type { PersistentVolume, Pod, Stored } from "../../../../kube/index.ts";
 import { plural, sayAre } from "../../../../text.ts";
 import { shorten } from "../../findings/shorten.ts";
@@ -50,7 +50,7 @@ export function unreadyPodProblems(seen: Observed): Problem[] {
 function namedPodProblem(seen: Observed, pod: Stored<Pod>, claims: readonly string[]): Problem {
   const { now, nodes } = seen;
   const trouble = podTroubleOf(pod, { now, nodes, fields: ownFields });
-  const since = readySince(pod);
+  const since = unreadySince(pod, now);
   const { namespace, name } = pod.metadata;
   const common = { code: "PodNotReady", since, claims, isOfTenant: true } as const;
   if (trouble === undefined && now - since < patience.silentMs)

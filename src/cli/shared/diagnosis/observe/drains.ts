@@ -1,7 +1,7 @@
 // Reads the disruption budgets for which a drain waits.
 
 import { selects } from "../../../../daemons/pod/label-selector.ts";
-import { hasEnded, isReady } from "../../../../daemons/pod/pods.ts";
+import { hasEnded, isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
 import {
   closedNodes,
   type ExhaustedBudget,
@@ -16,7 +16,6 @@ import {
   type Stored,
 } from "../../../../kube/index.ts";
 import { type Look, read } from "../../cluster/look.ts";
-import { unreadySince } from "./restarts.ts";
 
 /** A budget for which a drain waits. */
 export interface BlockedDrain extends ExhaustedBudget {

@@ -1,7 +1,7 @@
 // Restarts of Pods, and containers that are ready now, but keep ending. Between two ends, no
 // Deployment and no health check shows those.
 
-import { isReady, readySince, runningSince, timeOf } from "../../../../daemons/pod/pods.ts";
+import { isReady, runningSince, timeOf } from "../../../../daemons/pod/pods.ts";
 import type { Pod, Stored } from "../../../../kube/index.ts";
 import type { Look } from "../../cluster/look.ts";
 import { withLastWords } from "../../logs/logs.ts";
@@ -23,12 +23,6 @@ const longestRunMs = 6 * 3_600_000;
 const startMs = 30_000;
 /** Milliseconds for which a daemon may run before it passes its probes. */
 const warmUpMs = 90_000;
-
-/** Since when an unready Pod is so. One that is deleted may keep its old condition `Ready`. */
-export function unreadySince(pod: Pod, now: number): number {
-  const deleted = Math.min(now, timeOf(pod.metadata.deletionTimestamp) ?? 0);
-  return Math.max(readySince(pod), deleted);
-}
 
 /** Whether a Pod's containers run for the first time, and may not have passed their probes yet. */
 export function hasJustStarted(pod: Pod, now: number): boolean {

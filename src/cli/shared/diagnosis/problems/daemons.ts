@@ -2,6 +2,7 @@
 // needs neither Ceph nor a status.
 
 import { compareCephVersions, parseCephVersion } from "../../../../ceph/ceph-version.ts";
+import { isOutOfService } from "../../../../csi/observe/out-of-service.ts";
 import type { DaemonType } from "../../../../daemons/daemon-type.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { daemonTrouble } from "../../../../daemons/diagnosis/daemon-trouble.ts";
@@ -12,7 +13,7 @@ import { mayBeKilled } from "../../../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../../../daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../../../daemons/lookups.ts";
-import { boundTo, hasEnded, isReady } from "../../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded, isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../../daemons/pod/scale.ts";
 import {
   explainMonExit,
@@ -28,7 +29,6 @@ import { shutdownWords } from "../../../../reconcile/cluster/shutdown.ts";
 import { plural, sayAre, sayObjects } from "../../../../text.ts";
 import { operatorName } from "../../cluster/operator.ts";
 import { isRook, type OperatorState, ownFields } from "../../rules/operator.ts";
-import { unreadySince } from "../observe/restarts.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import {
   awaitsScheduler,
@@ -43,6 +43,7 @@ import { fitsNoNode, sayAffinity, tiedVolumesOf } from "../volume-affinity.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { helpToRelabel, relabelledNode } from "./hostnames.ts";
 import { helpWithLeftover, helpWithReusedId } from "./missing-osds.ts";
+import { helpToMoveVolumes } from "./move-volumes.ts";
 import { groupTroubles, isUnknownExit } from "./troubles.ts";
 
 /** A daemon whose Pod is not ready. */
@@ -196,6 +197,9 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
     .map(({ metadata }) => metadata.name)
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const harm = harmOf(seen, daemons);
+  const holders = nodes
+    .filter((node) => !isOutOfService(node) && claimsOnNodes(seen, [node]).length > 0)
+    .map(({ metadata }) => metadata.name);
   const hasOperator =
     seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
   return [
@@ -205,8 +209,10 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
       summary: `${plural(names.length, "Node")} ${sayAre(names)} not ready`,
       detail: first.detail,
       since: first.since,
-      help: adviceOf(first),
+      // without its Node, a node cannot get the taint that releases its volumes
+      help: holders.length === 0 ? adviceOf(first) : [advise("bring the node back up")],
       fallback: advise("for details", command`kubectl describe node ${names[0]}`),
+      lastResort: holders.length === 0 ? undefined : helpToMoveVolumes(holders),
       effects: daemons.length === 0 ? [] : [`${sayAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
       explains: [

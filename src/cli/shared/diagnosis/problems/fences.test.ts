@@ -1,8 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
 import { setPower } from "../../../../../test/support/applications.ts";
-import { fencedScene, minute } from "../../../../../test/support/dead-node-scene.ts";
+import { deadNodeScene, fencedScene, minute } from "../../../../../test/support/dead-node-scene.ts";
 import { decideChecked } from "../../../../../test/support/decide-checked.ts";
 import { remediesOf } from "../../../../../test/support/status-scene.ts";
+import { addressesAnnotation } from "../../../../csi/observe/client-addresses.ts";
 import { Node } from "../../../../kube/index.ts";
 import { observe } from "../observe.ts";
 
@@ -20,6 +21,22 @@ async function returnedScene(name: string) {
 const rebootOf = (name: string) => ({
   code: "NodeFenced",
   remedy: [{ text: expect.stringContaining(`reboot ${name};`) }],
+});
+
+test("a dead node's fault says why it is not fenced, and how to move its volumes", async () => {
+  const { world, power, pass } = await deadNodeScene();
+  const { kube, ceph: connector, clock } = world;
+  const annotations = { [addressesAnnotation]: "no address" };
+  await kube.mergePatch(Node, { name: "node4" }, { metadata: { annotations } });
+  await power("off");
+  await pass();
+
+  const status = decideChecked(await observe({ kube, connector, clock, namespace: "rook-ceph" }));
+
+  expect(status.problems[0]?.code).toBe("NodeNotReady");
+  expect(status.problems[0]?.effects.join()).toContain("the operator does not fence it, because");
+  expect(remediesOf(status)).toMatch(/dead-nodes.md.*node4 is off.*\nkubectl taint node node4/);
+  expect(remediesOf(status)).not.toContain("delete its Node");
 });
 
 describe("a fenced node that is back without a reboot", () => {

@@ -5,7 +5,7 @@ import { ObjectBucketClaim } from "../../../../api/object-bucket-claim/object-bu
 import { advise } from "../../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { apps, saySilent } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { explainFault, formatFault } from "../../../../reconcile/health/explain.ts";
 import { healthReasons } from "../../../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../../../reconcile/health/spare-daemons.ts";
@@ -262,12 +262,14 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   return [...Map.groupBy(told, ({ text }) => text).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const { severity, code, title, text } = first;
+    const silent = seen.nodes.filter(({ metadata }) => text.startsWith(saySilent(metadata.name)));
     return [
       {
         severity,
         code,
         summary: `${title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`,
         help: [],
+        follows: silent.map(({ metadata }): Topic => `node ${metadata.name}`),
       },
     ];
   });

@@ -58,7 +58,7 @@ in the capital words of the commands. It offers only the steps that apply. Run C
 
 The severity is that of \`jackdaw status\`, with these exceptions:
 
-- A check that Ceph calls an error is at least a fault.
+- A check that Ceph calls an error is at least a fault, unless a repair or a rotation of keys is about to end it.
 - Requests that OSDs have blocked for 5 minutes are an outage, and so is a rank of CephFS that has not become active within 2 minutes.
 - Missing copies are a fault if a flag, a lack of space or a lack of OSDs keeps Ceph from restoring them.
 - Laggy PGs have no check. They count as progress, and \`ceph pg ls laggy\` lists them.

@@ -6,9 +6,12 @@ import {
   namespace,
   rbd,
   screen,
+  showPgs,
   statusScene,
 } from "../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../test/support/store-objects.ts";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/index.ts";
@@ -19,6 +22,10 @@ import { observe } from "./observe.ts";
 const alarm = /needs your help|has an outage/;
 const verdictsOf = (status: Status) =>
   problemsOf(status).map(({ severity, code }) => `${severity} ${code}`);
+
+const oneDiskEach = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const lookAt = async ({ kube, ceph, clock }: TestWorld) =>
+  decide(await observe({ kube, connector: ceph, clock, namespace }));
 
 async function plannedScene() {
   const scene = await statusScene();
@@ -238,6 +245,73 @@ test.each([
   expect(verdictsOf(await calmUntil(({ state }) => state !== "progress"))).toEqual([]);
 });
 
+describe("the insecure keys that an update brings to light", () => {
+  const cephVersion = { image: "quay.io/ceph/ceph:v20.2.5" };
+  const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
+  const rotation = { security: { cephx: { daemon } } };
+  const code = "AUTH_INSECURE_SERVICE_KEY_TYPE";
+
+  test.each([
+    ["with the update", {}, rotation, "progress"],
+    ["never", {}, {}, "fault"],
+    ["under the old Ceph", rotation, {}, "fault"],
+  ])("if a rotation was requested %s", async (_when, before, along, severity) => {
+    const spec = { cephVersion: { image: "quay.io/ceph/ceph:v19.2.3" }, ...before };
+    const world = await createSettledWorld({ devices: oneDiskEach, spec });
+    await world.clock.advance(600_000);
+    await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { cephVersion, ...along } });
+    const told = new Set<string>();
+    let verdicts: string[] = [];
+    for (let step = 0; step < 40; step += 1) {
+      await world.reconcile(keyOf(namespace));
+      await world.clock.advance(10_000);
+      verdicts = verdictsOf(await lookAt(world));
+      for (const each of verdicts)
+        if (/^(fault|outage)/.test(each) || each.endsWith(code)) told.add(each);
+      if (!verdicts.some((each) => each.startsWith("progress"))) break;
+    }
+
+    expect([...told]).toEqual([`${severity} ${code}`]);
+    expect(verdicts.join()).not.toContain("progress");
+  });
+
+  test("are a fault again if they outlast the rotation", async () => {
+    const { world, change, after } = await plannedScene();
+    await change(rotation);
+    await world.settle();
+    world.ceph.setHealth(code, { severity: "HEALTH_ERR", message: "1 auth service entities" });
+
+    expect(verdictsOf(await after(150, 150))).toEqual([`fault ${code}`]);
+  });
+});
+
+test("the removal of a dead OSD leads to the manual, unless PGs wait for their turn", async () => {
+  const world = await createSettledWorld({ devices: oneDiskEach });
+  const pulled = { annotations: { [disksAnnotation]: "" } };
+  await world.kube.mergePatch(Node, { name: "node2" }, { metadata: pulled });
+  const request = { annotations: { "osd.rook.io/remove": "yes-really-remove-osd-1" } };
+  await world.kube.mergePatch(Deployment, keyOf("rook-ceph-osd-1"), { metadata: request });
+  for (let step = 0; step < 4; step += 1) {
+    await world.clock.advance(30_000);
+    await world.reconcile(keyOf(namespace));
+  }
+  const stalled = await lookAt(world);
+
+  expect(verdictsOf(stalled)[0]).toBe("fault RemovingOSDs");
+  expect(stalled.problems[0]?.detail).toMatch(/add a disk first.*ceph osd destroy 1/);
+  expect(stalled.problems[0]?.remedy[0]?.text).toContain("docs/disks.md#if-no-other-host");
+
+  showPgs(world, { "active+remapped+backfill_wait": 1 });
+  expect(verdictsOf(await lookAt(world))[0]).toBe("progress RemovingOSDs");
+});
+
+test("PGs that stay undersized get their remedy from the status", async () => {
+  const world = await createSettledWorld({ devices: { node1: ["sdb", "sdc"], node2: ["sdb"] } });
+  await world.clock.advance(600_000);
+
+  expect(screen(await lookAt(world))).toMatch(/needs 3 failure domains.*there are 2/s);
+});
+
 test("the replacement of an OSD asks for no help until its disk is to be swapped", async () => {
   const { kube, calmUntil } = await plannedScene();
   const annotations = { "osd.rook.io/replace": "yes-really-replace-osd-1" };
@@ -262,6 +336,19 @@ describe("a new Pod of the operator", () => {
     }
 
     expect([...verdicts]).toEqual(["progress OperatorDown"]);
+  });
+
+  test("gets time to see old objects, as after a take-over", async () => {
+    const { kube, world, look } = await plannedScene();
+    const status = { conditions: null, observedGeneration: null };
+    await kube.mergePatch(CephBlockPool, keyOf("images"), { status }, { subresource: "status" });
+    for (const { metadata } of await kube.list(Pod, { labels: { app } }))
+      await kube.delete(Pod, metadata);
+
+    await world.clock.advance(60_000);
+    expect(verdictsOf(await look())).toEqual(["progress NotObserved"]);
+    await world.clock.advance(900_000);
+    expect(verdictsOf(await look())).toEqual(["fault NotObserved"]);
   });
 
   const unready = {

@@ -2,8 +2,10 @@
 // that the work may take.
 
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
+import { knowsAes256k, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import { generationOf, keyRecordOf } from "../../../daemons/key-record.ts";
 import { labelled, withHostname } from "../../../daemons/lookups.ts";
 import { hasEnded, readySince, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
 import {
@@ -17,6 +19,7 @@ import type { OperatorState } from "../rules/operator.ts";
 import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
 import { claimsOnNodes } from "./problems/claims.ts";
+import { objectStates } from "./problems/object-states.ts";
 
 /** Milliseconds within which a new Pod of the operator has pulled its image, and is ready. */
 const operatorStartMs = 300_000;
@@ -26,6 +29,8 @@ const returnMs = 120_000;
 const taintDelayMs = 10_000;
 /** Milliseconds within which the mons notice that one has come or gone, and elect a leader. */
 const electionMs = 30_000;
+/** Milliseconds after the last restart within which the operator changes the type of tickets. */
+const ticketsMs = 120_000;
 
 /** Milliseconds for which a drained node may stay away. */
 export const maintenanceMsOf = ({ cluster }: Observed): number =>
@@ -151,4 +156,28 @@ export function isMonRestarting({ workloads, deployments, now }: Observed): bool
     const changed = timeOf(deletionTimestamp) ?? (isSuccessor ? (started ?? createdAt(pod)) : 0);
     return now - changed < electionMs;
   });
+}
+
+/** Whether the spec requests keys of the type aes256k for the daemons. */
+function requestsSecureKeys({ cluster }: Observed): boolean {
+  const { isRotated, generation, type } = withDefaults(cluster?.spec ?? {}).security.cephx.daemon;
+  if (!isRotated || type === "aes") return false;
+  const record = keyRecordOf(cluster?.status?.cephx?.osd);
+  if (generation > generationOf(record)) return true;
+  // a request stays in the spec, also one that an older Ceph has met with keys of the type aes
+  const version = parseCephVersion(record?.keyCephVersion ?? "");
+  return version !== undefined && knowsAes256k(version);
+}
+
+/**
+ * Whether the operator is replacing the daemons' insecure keys, or updates Ceph before that. If
+ * this work stalls, its object is a fault.
+ */
+export function isReplacingKeys(seen: Observed): boolean {
+  if (!requestsSecureKeys(seen)) return false;
+  return objectStates(seen)
+    .filter(({ definition }) => (definition.daemonTypes ?? []).length > 0)
+    .some(({ isReady, isProgressing, since = 0 }) =>
+      isReady ? seen.now - since < ticketsMs : isProgressing,
+    );
 }

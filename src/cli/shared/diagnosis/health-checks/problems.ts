@@ -11,6 +11,7 @@ import { sourceOf } from "../../findings/source.ts";
 import { isRook } from "../../rules/operator.ts";
 import { mainContainerOf } from "../involved.ts";
 import { isUnready, type Observed } from "../observe.ts";
+import { isReplacingKeys } from "../planned-work.ts";
 import { helpToWait, type Problem } from "../problem.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "../problems/claims.ts";
 import { flagTopics, type Topic } from "../topics.ts";
@@ -102,8 +103,8 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   if (row === undefined)
     return { ...common, severity: check.severity === "HEALTH_ERR" ? "fault" : "warning", help: [] };
   const named = namedBy(seen, around, check);
-  const isRepairing = row.codes.includes("PG_DAMAGED") && repairsAll(around);
-  const severity = isRepairing ? "progress" : severityOf(row, check, daemons);
+  const work = workAgainst(seen, around, row, check);
+  const severity = work ? "progress" : severityOf(row, check, daemons);
   // the restart of a daemon does not explain requests that wait for minutes
   const isWorse = severity === "outage" && row.severity !== "outage";
   const isOwn = seen.cluster === undefined || !isExternal(seen.cluster);
@@ -114,10 +115,8 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   return {
     ...common,
     severity,
-    detail: isRepairing
-      ? "Ceph repairs it, which takes as long as a deep scrub: up to hours"
-      : withoutTicks(row.meaning),
-    help: isRepairing ? [helpToWait] : helpOf(isOwn ? row.remedy(named) : [helpIfExternal]),
+    detail: work ?? withoutTicks(row.meaning),
+    help: work ? [helpToWait] : helpOf(isOwn ? row.remedy(named) : [helpIfExternal]),
     claims: severity === "outage" ? claimsOf(seen, around, check) : [],
     explains: [kin, ...(row.explains ?? []), ...flags],
     follows: [
@@ -151,6 +150,21 @@ function severityOf(
   )
     return "outage";
   return severity === "HEALTH_ERR" ? "fault" : row.severity;
+}
+
+/** The work under way that will end a check; undefined if there is none. */
+function workAgainst(
+  seen: Observed,
+  around: Surroundings,
+  { codes }: Row,
+  { severity }: Check,
+): string | undefined {
+  if (codes.includes("PG_DAMAGED") && repairsAll(around))
+    return "Ceph repairs it, which takes as long as a deep scrub: up to hours";
+  const hasOldKeys = codes.includes("AUTH_INSECURE_SERVICE_KEY_TYPE") && severity === "HEALTH_ERR";
+  if (hasOldKeys && isReplacingKeys(seen))
+    return "the cluster works, and this ends with the rotation that security.cephx.daemon requests";
+  return undefined;
 }
 
 function repairsAll({ raised }: Surroundings): boolean {

@@ -60,6 +60,10 @@ const hangs: readonly (readonly [command: RegExp, help: string])[] = [
   ],
 ];
 
+const helpWithRemoval: Readonly<Advice> = advise(
+  "if the other OSDs cannot take all copies, add a disk, or follow docs/disks.md#if-no-other-host-can-take-the-data",
+);
+
 /** Undefined for a reason of Rook, or of a later release. */
 function meaningOf({ definition, reason }: ObjectState): Meaning | undefined {
   const meanings: Meanings = { ...commonReasons, ...healthReasons, ...definition.reasons };
@@ -91,10 +95,16 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
       ofMons && seen.deployments.length > 0
         ? [helpFirstMons]
         : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
+    const ofRemoval = state.reason === "RemovingOSDs" ? [helpWithRemoval] : [];
     return {
       severity: "fault",
       detail: stall,
-      help: [...hints, details, advise("the operator's log may say more", operatorLog(seen))],
+      help: [
+        ...ofRemoval,
+        ...hints,
+        details,
+        advise("the operator's log may say more", operatorLog(seen)),
+      ],
     };
   }
   const help = ownRemedy(seen, state) ?? referenceRemedy(state);

@@ -1,4 +1,5 @@
 import type { CephCluster, CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { crdOf } from "../../src/api/crd/crd.ts";
 import { claimFields } from "../../src/api/object-bucket-claim/claim-config.ts";
 import { assembleOperator, type OperatorParts } from "../../src/assemble-operator.ts";
 import type { CephCommand, CephConnector } from "../../src/ceph/ceph.ts";
@@ -28,8 +29,8 @@ import { authorizedKube } from "../../src/simkube/api/authorized-kube.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
 import type { TypedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual-clock.ts";
+import { crdDefinitions } from "../kinds/generated/crds.ts";
 import { giveHomeRights, giveOperatorRights, operatorAccount } from "../support/give-rights.ts";
-import { operatorCrds } from "../support/operator-crds.ts";
 import { watchInvariants } from "./invariants.ts";
 import { watchSwallowedErrors } from "./swallowed-errors.ts";
 import { tapCeph } from "./tap.ts";
@@ -132,7 +133,8 @@ export function clusterOf(spec: CephClusterSpec = {}): CephCluster {
   };
 }
 
-const crds = await operatorCrds();
+// not `await operatorCrds()`: a suite cannot load a module with `await` at its top level
+const crds: readonly CustomResourceDefinition[] = crdDefinitions.map(crdOf);
 
 /** A world without a CephCluster and without an operator. */
 export function createCrashWorld(options: CrashWorldOptions): CrashWorld {

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
+import { loadCrds } from "../../src/kinds/index.ts";
 import { kindFiles } from "../support/kind-files.ts";
+import { crdDefinitions } from "./generated/crds.ts";
 
 test.each(Object.entries(await kindFiles()))(
   "%s is current; `make manifests` writes it",
@@ -8,3 +10,7 @@ test.each(Object.entries(await kindFiles()))(
     expect(readFileSync(new URL(`../../${path}`, import.meta.url), "utf8")).toBe(text);
   },
 );
+
+test("the generated list has the CRDs that the operator loads, in the same order", async () => {
+  expect(crdDefinitions).toEqual(await loadCrds());
+});

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { childKinds, loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import type { Kind } from "../../src/kube/object.ts";
@@ -33,6 +33,7 @@ export async function kindFiles(): Promise<Record<string, string>> {
       ]),
     ),
     "test/kinds/generated/scripts.ts": listOfScripts(),
+    "test/kinds/generated/crds.ts": listOfCrds(),
   };
 }
 
@@ -58,6 +59,25 @@ ${found.map(({ file, alias }) => `  "${file}": ${alias},\n`).join("")}} as const
 `;
 }
 
+/** A module with what `loadCrds` returns, for code that cannot wait. */
+function listOfCrds(): string {
+  const found = operatorKinds
+    .flatMap(({ kind }) => readdirSync("src/api").filter((folder) => isFolderOf(kind, folder)))
+    .flatMap((folder) => globSync(`src/api/${folder}/{schema,schema/crd}.ts`))
+    .map((path) => {
+      const names = readFileSync(path, "utf8").match(/(?<=^export const )\w+Crd\b/gm) ?? [];
+      return { path, names: names.join(", ") };
+    });
+  return `${header}
+${found.map(({ path, names }) => `import { ${names} } from "../../../${path}";\n`).join("")}
+export const crdDefinitions = [
+${found.map(({ names }) => `  ${names},\n`).join("")}] as const;
+`;
+}
+
+const isFolderOf = ({ kind }: Kind, folder: string) =>
+  folder.replaceAll("-", "") === kind.toLowerCase();
+
 /**
  * A module that lists one file of each kind's folder. Static imports keep it typed, and in the
  * bundle of the crash plans.
@@ -66,10 +86,10 @@ function listOf(file: string, name: string): string {
   const folders = readdirSync("test/kinds").filter((folder) =>
     existsSync(`test/kinds/${folder}/${file}`),
   );
-  const found = operatorKinds.flatMap(({ kind: { kind } }) =>
+  const found = operatorKinds.flatMap(({ kind }) =>
     folders
-      .filter((folder) => folder.replaceAll("-", "") === kind.toLowerCase())
-      .map((folder) => ({ folder, alias: `of${kind}` })),
+      .filter((folder) => isFolderOf(kind, folder))
+      .map((folder) => ({ folder, alias: `of${kind.kind}` })),
   );
   return `${header}
 ${found.map(({ folder, alias }) => `import { ${name} as ${alias} } from "../${folder}/${file}";\n`).join("")}

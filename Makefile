@@ -13,6 +13,9 @@ test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=
 crash_heap = $(test_heap) --min-semi-space-size=128 --max-semi-space-size=128
 # jest loads the code again for each file, so V8 would optimize most functions only to discard them; and V8's cache of compiled code would keep all modules of every file alive
 jest_compiler = --no-compilation-cache --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
+# a suite keeps its code for minutes, so V8 may optimize the hottest functions
+suite_compiler = $(jest_compiler) --turbofan --invocation-count-for-turbofan=15000
+in_suites = --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/support/suite-filter.cjs
 
 ##@ A first contribution
 
@@ -38,7 +41,7 @@ test: install ## runs lint, types, unused code, spelling, unit and contract test
 	npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
 	@missing=$$(for each in promtool ruff mypy shellcheck actionlint; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
 	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit
+	@V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- $(in_suites)
 
 changed_files = $(shell git diff --name-only --diff-filter=d $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
 # these read their files instead of importing them, so jest cannot tell when they are affected

@@ -2,7 +2,7 @@
 // run, jest begins with the largest files.
 const { default: Sequencer } = require("@jest/test-sequencer");
 
-const takesLong = /\/test\/(?:why-not\/|isolation\.)/;
+const takesLong = /\.suite\.ts$|\/test\/(?:why-not\/|isolation\.)/;
 
 module.exports = class SlowFirst extends Sequencer {
   sort(tests) {

@@ -9,6 +9,7 @@ import {
   operatorKinds,
   wantedDaemons,
 } from "../../src/kinds/index.ts";
+import { deepFreeze } from "../../src/kube/cache/deep-freeze.ts";
 import { asStored, type Stored, type StoredKube } from "../../src/kube/index.ts";
 import { CustomResourceDefinition, Deployment } from "../../src/kube/kinds.ts";
 import { KubeError } from "../../src/kube/kube-error.ts";
@@ -102,7 +103,7 @@ export interface TestWorld {
   save(): TestWorldState;
 }
 
-/** Shared by all worlds of a test file. */
+/** Shared by all worlds of a test file or a suite. */
 let crds: Promise<readonly CustomResourceDefinition[]> | undefined;
 /** States of worlds at rest, by their options. */
 const settled = new Map<string, Promise<TestWorldState>>();
@@ -110,13 +111,14 @@ const settled = new Map<string, Promise<TestWorldState>>();
 /**
  * A world at rest, as `settle` leaves it, but without a record of earlier writes, events and
  * commands. Worlds with the same options begin with the same saved state, so only the first one of
- * a test file has to start a cluster.
+ * a test file or a suite has to start a cluster.
  */
 export async function createSettledWorld(
   options: Omit<TestWorldOptions, "from">,
 ): Promise<TestWorld> {
   const quick = { ...options, timing: {} };
-  const key = JSON.stringify(quick);
+  // an undefined field of the spec replaces a default, so it must be part of the key
+  const key = JSON.stringify(quick, (_name, value: unknown) => value ?? String(value));
   const state = settled.get(key) ?? settledState(quick);
   settled.set(key, state);
   const world = await createTestWorld({ ...options, from: await state });
@@ -271,7 +273,13 @@ export async function createTestWorld({
         return seen === n ? "loseReply" : undefined;
       });
     },
-    save: () => ({ now: clock.now(), serial, sim: sim.save() }),
+    save() {
+      const state = sim.save();
+      // later worlds get a copy of Ceph and the disks, but share these objects
+      for (const objects of state.store.objects.values())
+        for (const { object } of objects.values()) deepFreeze(object);
+      return { now: clock.now(), serial, sim: state };
+    },
   };
   return world;
 }

@@ -7,8 +7,8 @@ const { applyMutant, editsOf } = require("./apply-mutant.cjs");
 const edits = JSON.parse(process.env.SEEDED_FAULT ?? "[]");
 
 module.exports = {
-  getCacheKey(source, path, { configString }) {
-    const parts = [source, path, configString, editsOf(edits, path), process.version];
+  getCacheKey(source, path) {
+    const parts = [source, path, editsOf(edits, path), process.version];
     return createHash("sha1").update(JSON.stringify(parts)).digest("hex");
   },
   process(original, path) {

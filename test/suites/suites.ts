@@ -1,0 +1,43 @@
+// jest loads all modules again for each test file, and V8 then compiles and optimizes them again.
+// So `make test` runs most files in suites, whose files share their modules. That is safe because
+// the product's modules have no state (test/lint/module-state.ts).
+import { globSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+
+/** The folders of each `NAME.suite.ts`. A file belongs to the first suite that has its folder. */
+const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
+  osds: ["src/kinds/ceph-cluster/osd"],
+  cluster: ["src/kinds/ceph-cluster"],
+  kinds: ["src/kinds", "test/kinds"],
+  commands: ["src/cli"],
+};
+
+const signsOfOwnContext: readonly RegExp[] = [
+  // mocks, fake timers and globals would outlive the file
+  /\bjest\s*\.\w+/,
+  /\bglobalThis\b/,
+  /\bprocess\.env\S* = /,
+  // jest keeps snapshots by the file that it runs
+  /\.to\w+Snapshot\(/,
+  // `describe` cannot wait for a module with `await` at its top level. In formatted code, that is
+  // a statement that begins at the margin, and has `await` before any `async`.
+  /^(?=\w)(?:(?!\basync\b|\n\w).)*\bawait /ms,
+];
+
+/** Whether a test file with this code must stay out of the suites. */
+export const needsOwnContext = (code: string): boolean =>
+  signsOfOwnContext.some((sign) => sign.test(code));
+
+const suiteOf = (file: string): string | undefined =>
+  Object.entries(foldersBySuite).find(([, folders]) =>
+    folders.some((folder) => file.startsWith(`${folder}/`)),
+  )?.[0];
+
+/** The test files that a `NAME.suite.ts` runs, sorted, by their paths in the repository. */
+export function filesOfSuite(suiteFile: string): string[] {
+  const suite = basename(suiteFile, ".suite.ts");
+  return (foldersBySuite[suite] ?? [])
+    .flatMap((folder) => globSync(`${folder}/**/*.test.ts`))
+    .filter((file) => suiteOf(file) === suite && !needsOwnContext(readFileSync(file, "utf8")))
+    .sort();
+}

@@ -1,6 +1,7 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this
 // folder may import a topic.
 export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
+export { silentNodes } from "./dead-nodes/decide.ts";
 export { saySilent } from "./dead-nodes/explain.ts";
 export { fencedNodes } from "./dead-nodes/fenced-nodes.ts";
 export { leftOverFences } from "./dead-nodes/left-over.ts";

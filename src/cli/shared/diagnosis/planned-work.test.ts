@@ -275,13 +275,37 @@ describe("the insecure keys that an update brings to light", () => {
     expect(verdicts.join()).not.toContain("progress");
   });
 
-  test("are a fault again if they outlast the rotation", async () => {
-    const { world, change, after } = await plannedScene();
+  test("are progress just after the last daemon's rollout", async () => {
+    const { world, kube, change } = await plannedScene();
+    await change(rotation);
+    await world.settle();
+    world.ceph.setHealth(code, { severity: "HEALTH_ERR", message: "1 auth service entities" });
+    const seen = await observe({ kube, connector: world.ceph, clock: world.clock, namespace });
+    const afterRollout = (ms: number) => {
+      const lastUpdateTime = new Date(seen.now - ms).toISOString();
+      const conditions = [{ type: "Progressing", status: "True", lastUpdateTime }];
+      const deployments = seen.deployments.map((each) => ({
+        ...each,
+        status: { ...each.status, conditions },
+      }));
+      return verdictsOf(decide({ ...seen, deployments }));
+    };
+
+    expect(afterRollout(30_000)).toEqual([`progress ${code}`]);
+    expect(afterRollout(3_600_000)).toEqual([`fault ${code}`]);
+  });
+
+  test("are a fault again if they outlast the rotation, also in a later drain", async () => {
+    const { world, change, after, drain } = await plannedScene();
     await change(rotation);
     await world.settle();
     world.ceph.setHealth(code, { severity: "HEALTH_ERR", message: "1 auth service entities" });
 
     expect(verdictsOf(await after(150, 150))).toEqual([`fault ${code}`]);
+
+    await world.clock.advance(3_600_000);
+    drain("node2");
+    expect(verdictsOf(await after(60))).toContain(`fault ${code}`);
   });
 });
 
@@ -303,6 +327,11 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
 
   showPgs(world, { "active+remapped+backfill_wait": 1 });
   expect(verdictsOf(await lookAt(world))[0]).toBe("progress RemovingOSDs");
+
+  await world.clock.advance(3_600_000);
+  const late = await lookAt(world);
+  expect(verdictsOf(late)).toContain("fault RemovingOSDs");
+  expect(screen(late)).not.toContain("#if-no-other-host");
 });
 
 test("PGs that stay undersized get their remedy from the status", async () => {

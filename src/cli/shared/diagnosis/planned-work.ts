@@ -18,6 +18,7 @@ import type { KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { OperatorState } from "../rules/operator.ts";
 import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
+import { patienceMs } from "./problem.ts";
 import { claimsOnNodes } from "./problems/claims.ts";
 import { objectStates } from "./problems/object-states.ts";
 
@@ -158,15 +159,25 @@ export function isMonRestarting({ workloads, deployments, now }: Observed): bool
   });
 }
 
-/** Whether the spec requests keys of the type aes256k for the daemons. */
-function requestsSecureKeys({ cluster }: Observed): boolean {
+/** Whether daemons are being updated, or have just been. A drain changes no Deployment. */
+function isRollingOut(seen: Observed): boolean {
+  if (objectStates(seen).some(({ reason }) => /^(Updating|RotatingKeys)/.test(reason))) return true;
+  return seen.deployments
+    .flatMap(({ status }) => status?.conditions ?? [])
+    .filter(({ type }) => type === "Progressing")
+    .some(({ lastUpdateTime }) => seen.now - (timeOf(lastUpdateTime) ?? 0) < patienceMs);
+}
+
+/** Whether the spec requests keys of the type aes256k that a daemon may have yet to get. */
+function requestsSecureKeys(seen: Observed): boolean {
+  const { cluster } = seen;
   const { isRotated, generation, type } = withDefaults(cluster?.spec ?? {}).security.cephx.daemon;
   if (!isRotated || type === "aes") return false;
   const record = keyRecordOf(cluster?.status?.cephx?.osd);
   if (generation > generationOf(record)) return true;
   // a request stays in the spec, also one that an older Ceph has met with keys of the type aes
   const version = parseCephVersion(record?.keyCephVersion ?? "");
-  return version !== undefined && knowsAes256k(version);
+  return version !== undefined && knowsAes256k(version) && isRollingOut(seen);
 }
 
 /**

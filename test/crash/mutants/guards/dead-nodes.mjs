@@ -485,6 +485,19 @@ export const mutants = [
       "no quorum",
     ],
   ]),
+  ...inFile(
+    "../../../cli/shared/diagnosis/problems/move-volumes.ts",
+    "src/cli/shared/diagnosis/applications/node-causes.test.ts",
+    [
+      [
+        "advises-taint-in-partition",
+        "the status offers the taint although several nodes are silent",
+        "silentNodes(nodes).length > 1",
+        "false",
+        "among several silent",
+      ],
+    ],
+  ),
   ...inFile("../../../daemons/diagnosis/node-trouble.ts", status, [
     [
       "hides-own-taint",

@@ -258,6 +258,23 @@ describe("a Pod that cannot mount", () => {
     expect(commandsOf(status).filter((each) => each.includes("taint"))).toHaveLength(1);
   });
 
+  test.each([
+    ["that still reports", { node1: "False" }, 0],
+    ["among several silent ones", { node1: "Unknown", node3: "Unknown" }, 1],
+  ])("gets no advice to taint or delete a node %s", async (_which, readiness, hints) => {
+    const { addPod, attach, setNode, look } = await applicationScene();
+    await attach("node1", "db");
+    for (const [name, status] of Object.entries(readiness))
+      await setNode(name, { conditions: [{ type: "Ready", status }] });
+    await addPod("app-0", "db");
+    const told = await look();
+    const remedies = remediesOf(told);
+
+    expect(told.problems[0]?.remedy[0]?.text).toBe("bring the node back up");
+    expect(remedies).not.toContain("kubectl taint");
+    expect(remedies.match(/check the network first/g) ?? []).toHaveLength(hints);
+  });
+
   test("gets no advice to taint a node that the operator has fenced", async () => {
     const { kube, addPod, attach, setNode, look } = await applicationScene();
     await attach("node1", "db");
@@ -269,7 +286,7 @@ describe("a Pod that cannot mount", () => {
     expect(problemsOf(status)).toMatchObject([
       { effects: [expect.stringContaining("the operator has fenced node node1")] },
     ]);
-    expect(remediesOf(status)).not.toContain("kubectl taint");
+    expect(remediesOf(status)).not.toMatch(/kubectl taint|delete its Node/);
   });
 
   test("names the client that has its image open, from Ceph's answer and not from the event", async () => {

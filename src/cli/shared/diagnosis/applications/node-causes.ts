@@ -160,7 +160,7 @@ function holderCause(seen: Observed, wait: Wait): Cause | undefined {
     return { code: "VolumeOnLostNode", link: "Attach", because, help, follows: [`node ${name}`] };
   }
   if (nodeTrouble(holder) !== undefined) {
-    const lastResort = helpToMoveVolumes([name]);
+    const lastResort = helpToMoveVolumes(seen, [holder]);
     const because = `node ${name}, which is not ready, still has the volume`;
     return {
       code: "VolumeOnLostNode",

@@ -20,6 +20,8 @@ export interface Network {
     readonly name: string;
     readonly state: string;
     readonly epoch: number;
+    /** Whether it has been in an election in each of the last three minutes. */
+    readonly keepsElecting: boolean;
   }[];
   /** Whether a mon that Ceph misses logs an error with a known remedy. */
   readonly hasKnownError: boolean;
@@ -89,7 +91,8 @@ export async function observeNetwork(
   return {
     mons: logs.flatMap(({ pod, name, log }) => {
       const found = lasts(pod) ? stateOfMon(log) : undefined;
-      return found === undefined ? [] : { ...found, name };
+      if (found === undefined) return [];
+      return { ...found, name, keepsElecting: keepsElecting(log, look.clock.now()) };
     }),
     hasKnownError: logs.some(({ log }) => errorsIn(log).some((line) => remedyFor(line))),
     leases,
@@ -106,6 +109,13 @@ function stateOfMon(log: readonly string[]): { state: string; epoch: number } | 
   const pattern = / mon\.[\w-]+@-?\d+\((probing|synchronizing|electing|leader|peon)\)(?: e(\d+))?/g;
   const [, state, epoch = 0] = [...log.join("\n").matchAll(pattern)].at(-1) ?? [];
   return state === undefined ? undefined : { state, epoch: Number(epoch) };
+}
+
+function keepsElecting(log: readonly string[], now: number): boolean {
+  const minutesAgo = log
+    .flatMap((line) => /(\d{4}-\d\d-\d\dT\S+) .* mon\.\S+\(electing\)/.exec(line)?.[1] ?? [])
+    .map((time) => Math.floor((now - Date.parse(time)) / 60_000));
+  return [0, 1, 2].every((minute) => minutesAgo.includes(minute));
 }
 
 /** Costs a request only if Ceph misses a mon or an OSD. */

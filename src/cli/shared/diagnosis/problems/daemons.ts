@@ -2,7 +2,6 @@
 // needs neither Ceph nor a status.
 
 import { compareCephVersions, parseCephVersion } from "../../../../ceph/ceph-version.ts";
-import { isOutOfService } from "../../../../csi/observe/out-of-service.ts";
 import type { DaemonType } from "../../../../daemons/daemon-type.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { daemonTrouble } from "../../../../daemons/diagnosis/daemon-trouble.ts";
@@ -197,9 +196,7 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
     .map(({ metadata }) => metadata.name)
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const harm = harmOf(seen, daemons);
-  const holders = nodes
-    .filter((node) => !isOutOfService(node) && claimsOnNodes(seen, [node]).length > 0)
-    .map(({ metadata }) => metadata.name);
+  const holders = nodes.filter((node) => claimsOnNodes(seen, [node]).length > 0);
   const hasOperator =
     seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
   return [
@@ -212,7 +209,7 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
       // without its Node, a node cannot get the taint that releases its volumes
       help: holders.length === 0 ? adviceOf(first) : [advise("bring the node back up")],
       fallback: advise("for details", command`kubectl describe node ${names[0]}`),
-      lastResort: holders.length === 0 ? undefined : helpToMoveVolumes(holders),
+      lastResort: helpToMoveVolumes(seen, holders),
       effects: daemons.length === 0 ? [] : [`${sayAre(daemons.map(({ name }) => name))} down`],
       claims: [...claimsOnNodes(seen, nodes), ...harm.claims],
       explains: [

@@ -37,6 +37,20 @@ test("a dead node's fault says why it is not fenced, and how to move its volumes
   expect(status.problems[0]?.effects.join()).toContain("the operator does not fence it, because");
   expect(remediesOf(status)).toMatch(/dead-nodes.md.*node4 is off.*\nkubectl taint node node4/);
   expect(remediesOf(status)).not.toContain("delete its Node");
+  expect(remediesOf(status)).toMatch(/cannot wait, switch the node off.*only after its next boot/);
+});
+
+test("the taint is left to the operator once it has recorded a fence", async () => {
+  const { world, power, pass } = await deadNodeScene();
+  const { kube, ceph: connector, clock } = world;
+  await power("off");
+  const { nodes } = await observe({ kube, connector, clock, namespace: "rook-ceph" });
+  await pass();
+  const fenced = await observe({ kube, connector, clock, namespace: "rook-ceph" });
+  const untainted = { ...fenced, nodes };
+
+  expect(remediesOf(decideChecked(untainted))).not.toContain("kubectl taint");
+  expect(remediesOf(decideChecked({ ...untainted, fences: [] }))).toContain("kubectl taint");
 });
 
 describe("a fenced node that is back without a reboot", () => {

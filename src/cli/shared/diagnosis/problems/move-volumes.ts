@@ -1,12 +1,26 @@
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { outOfService } from "../../../../daemons/fence-taint.ts";
-import { plural, sayAre } from "../../../../text.ts";
+import { fencedNodes, silentNodes } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import type { Node, Stored } from "../../../../kube/index.ts";
+import type { Observed } from "../observe.ts";
 
-/** The remedy for dead nodes that keep applications' volumes. */
-export const helpToMoveVolumes = (names: readonly string[]): Advice =>
-  advise(
-    `to move the volumes (docs/dead-nodes.md), first make certain that ${plural(names.length, "node")} ${sayAre(names)} off: two nodes that write to one volume destroy its file system. Then`,
-    ...names.map(
-      (name) => command`kubectl taint node ${name} ${outOfService}=nodeshutdown:NoExecute`,
-    ),
+/**
+ * The last resort for `holders`, which keep applications' volumes. Undefined if each of them still
+ * reports, is fenced, or is out of service.
+ */
+export function helpToMoveVolumes(
+  { nodes, fences }: Observed,
+  holders: readonly Stored<Node>[],
+): Advice | undefined {
+  const holder = silentNodes(holders).find((node) => fencedNodes([node], fences).length === 0);
+  if (holder === undefined) return undefined;
+  if (silentNodes(nodes).length > 1)
+    return advise(
+      "several nodes are silent, and may still write: check the network first. To move their volumes, see docs/dead-nodes.md",
+    );
+  const { name } = holder.metadata;
+  return advise(
+    `if you cannot wait, switch the node off instead, and move its volumes (docs/dead-nodes.md). First make certain that node ${name} is off: two nodes that write to one volume destroy its file system. Then taint it, and remove the taint only after its next boot`,
+    command`kubectl taint node ${name} ${outOfService}=nodeshutdown:NoExecute`,
   );
+}

@@ -28,6 +28,26 @@ async function failingScene({
   return scene;
 }
 
+test.each([
+  [[1, 2, 3], "progress", "DaemonNotInCeph"],
+  [[1, 600, 660], "progress", "DaemonNotInCeph"],
+  [[1, 70, 140], "fault", "MonsCutOff"],
+])("an empty quorum with elections %j seconds ago is %s", async (ages, severity, code) => {
+  const { world, see } = await rookScene();
+  await world.clock.advance(laterMs);
+  world.ceph.surround(async ({ prefix }, run) => {
+    const answer = (await run()) as object;
+    return prefix === "status" ? { ...answer, quorum: [], quorum_names: [] } : answer;
+  });
+  const lines = ages
+    .map((seconds) => new Date(world.clock.now() - seconds * 1000).toISOString())
+    .map(
+      (time) => `debug ${time.replace("Z", "+0000")} 7f00  1 mon.a@0(electing) e3 collect_metadata`,
+    );
+
+  expect((await see(lines)).problems[0]).toMatchObject({ severity, code });
+});
+
 describe("mons that run and do not answer", () => {
   test("are judged by the state in their logs, once they have had time to join", async () => {
     const { see } = await failingScene({ isSilent: true });

@@ -19,6 +19,7 @@ import { mainContainerOf } from "../involved.ts";
 import { type CephAnswer, isMissed } from "../observe/ask-ceph.ts";
 import { errorOf, joiningMs } from "../observe/network.ts";
 import { isUnready, type Observed } from "../observe.ts";
+import { isMonRestarting } from "../planned-work.ts";
 import type { Problem } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, readRookStatus } from "../rook/status.ts";
@@ -117,10 +118,20 @@ const ofState = {
   ],
 } as const;
 
+/** Elections that repeat keep the quorum new, so only the logs tell them from a single one. */
+function ofElections(seen: Observed): Verdict | undefined {
+  const names = seen.network.mons.flatMap((mon) => (mon.keepsElecting ? mon.name : []));
+  if (names.length === 0 || isMonRestarting(seen)) return undefined;
+  const [, help] = ofState.electing;
+  const summary = `${sayAre(names)} in one election after another`;
+  return { code: "MonsCutOff", summary, help: [advise(help)] };
+}
+
 function ofStates(seen: Observed): Verdict | undefined {
   const { ceph, cluster, deployments, network } = seen;
   const [first] = network.mons;
-  if (first === undefined || hasNewQuorum(ceph)) return undefined;
+  if (first === undefined) return undefined;
+  if (hasNewQuorum(ceph)) return ofElections(seen);
   const count = deployments.filter(isMonDeployment).length;
   // the first mon of a new cluster is alone in its map, and leads at once
   if (

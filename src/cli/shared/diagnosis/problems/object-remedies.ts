@@ -60,6 +60,7 @@ const hangs: readonly (readonly [command: RegExp, help: string])[] = [
   ],
 ];
 
+const movesNoData = "Ceph moves no data, so waiting does not help";
 const helpWithRemoval: Readonly<Advice> = advise(
   "if the other OSDs cannot take all copies, add a disk, or follow docs/disks.md#if-no-other-host-can-take-the-data",
 );
@@ -95,7 +96,7 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
       ofMons && seen.deployments.length > 0
         ? [helpFirstMons]
         : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
-    const ofRemoval = state.reason === "RemovingOSDs" ? [helpWithRemoval] : [];
+    const ofRemoval = stall === movesNoData ? [helpWithRemoval] : [];
     return {
       severity: "fault",
       detail: stall,
@@ -214,7 +215,7 @@ function stallOf(
     (each) => !/(backfill|recovery)_wait/.test(each) || each.includes("toofull"),
   );
   if (reason === "RemovingOSDs" && resting.some((each) => /remapped|undersized/.test(each)))
-    return "Ceph moves no data, so waiting does not help";
+    return movesNoData;
   // nothing says when the spec was changed, or when a phase of Rook began in an object that has
   // been Ready
   const hasBeenReady = object.status?.observedGeneration !== undefined;

@@ -173,6 +173,18 @@ e2e-csi: image single ## runs the tests of test/e2e/csi, the quick start and mou
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
+chapters = witnesses reboot disk full backup rook operator ceph power
+chosen_chapters = $(or $(T),$(chapters))
+
+.PHONY: e2e-database
+e2e-database: image ## takes PostgreSQL through updates, failures and a move from Rook, with the folders CSI_IMAGES=…, ROOK=… and VOLSYNC=…; T="disk power" runs some chapters
+	$(if $(filter-out $(chapters),$(T)),$(error T is '$(T)'; give some of: $(chapters)))
+	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
+	@test/cluster/kernel-node build
+	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1800000 --testPathPatterns=test/e2e/database/database \
+	  --testNamePattern=" ($$(echo $(chosen_chapters) | tr ' ' '|')):"
+
 .PHONY: e2e-nodes
 e2e-nodes: image single ## runs the tests of test/e2e/nodes: Linux 6.12, enforced NetworkPolicies, the real exporter and alerts, with the folders CSI_IMAGES=…, KUBE_ROUTER=…, CEPH_EXPORTER=… and PROMETHEUS_OPERATOR=…
 	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts

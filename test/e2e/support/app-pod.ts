@@ -3,8 +3,8 @@
 import { kernelNode } from "./kernel-node.ts";
 import { applyObjects, execInPod, kubectl } from "./kubectl.ts";
 
-/** Claims 1 GiB in the namespace `default`. */
-export const claim = (name: string, storageClassName = "ceph-block") =>
+/** Claims a volume in the namespace `default`. */
+export const claim = (name: string, storageClassName = "ceph-block", storage = "1Gi") =>
   applyObjects({
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -12,7 +12,7 @@ export const claim = (name: string, storageClassName = "ceph-block") =>
     spec: {
       storageClassName,
       accessModes: ["ReadWriteOnce"],
-      resources: { requests: { storage: "1Gi" } },
+      resources: { requests: { storage } },
     },
   });
 

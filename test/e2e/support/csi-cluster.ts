@@ -53,8 +53,11 @@ export const driverOnKernelNode = {
 };
 
 /** Restricts the node plugins of the Drivers that the manifests have created in that way. */
-export async function keepDriversOnKernelNode(): Promise<void> {
-  const patch = JSON.stringify({ spec: driverOnKernelNode });
+export const keepDriversOnKernelNode = () => patchDrivers(driverOnKernelNode);
+
+/** Changes the spec of the Drivers for RBD and CephFS. */
+export async function patchDrivers(spec: object): Promise<void> {
+  const patch = JSON.stringify({ spec });
   for (const driver of ["rbd", "cephfs"]) {
     const name = `drivers.csi.ceph.io/${namespace}.${driver}.csi.ceph.com`;
     await kubectl(["patch", "-n", namespace, name, "--type=merge", "-p", patch]);

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import type { KubeObject } from "../../../src/kube/object.ts";
 import { cephCluster } from "./ceph-cluster.ts";
 import { eventually } from "./eventually.ts";
 import { kubectl } from "./kubectl.ts";
@@ -44,7 +43,7 @@ export function givenRook(): OtherOperator {
 /** A CephCluster that Rook can start here. */
 export async function clusterForRook(
   shape: Parameters<typeof cephCluster>[0],
-): Promise<KubeObject> {
+): ReturnType<typeof cephCluster> {
   const cluster = await cephCluster(shape);
   // Rook waits for the mgr's module prometheus, which Debian's Ceph cannot always load
   const lean = {
@@ -52,7 +51,7 @@ export async function clusterForRook(
     dashboard: { enabled: false },
     crashCollector: { disable: true },
   };
-  return { ...cluster, spec: { ...cluster.spec, ...lean } } as typeof cluster;
+  return { ...cluster, spec: { ...cluster.spec, ...lean } };
 }
 
 /** Installs it in the test cluster, and waits until it runs. */

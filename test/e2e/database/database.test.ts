@@ -1,0 +1,59 @@
+// `make e2e-database`: PostgreSQL, a file server and a bucket go through what happens to a cluster.
+// docs/databases.md has the results.
+
+import { afterAll, beforeAll, describe, test } from "@jest/globals";
+import { Reader } from "../support/reader.ts";
+import { testCluster } from "../support/test-cluster.ts";
+import { losePower, startWithFencing } from "./chapters/lose-power.ts";
+import { moveFromRook, startWithRook } from "./chapters/move-from-rook.ts";
+import { noticeLosses } from "./chapters/notice-losses.ts";
+import { rebootNodes } from "./chapters/reboot-nodes.ts";
+import { replaceDisk } from "./chapters/replace-disk.ts";
+import { restoreBackup } from "./chapters/restore-backup.ts";
+import { runFull } from "./chapters/run-full.ts";
+import { startWithCeph18, updateCeph } from "./chapters/update-ceph.ts";
+import { startWithRelease, updateOperator } from "./chapters/update-operator.ts";
+import { startWithJackdaw } from "./cluster.ts";
+
+let reader: Reader;
+
+/** Gives the tests of a `describe` a new cluster, on which the witnesses write. */
+function useCluster(start: (reader: Reader) => Promise<void>): void {
+  beforeAll(async () => {
+    reader = await Reader.create();
+    await start(reader);
+  });
+  afterAll(async () => {
+    await reader.leave();
+    await testCluster.down();
+  });
+}
+
+describe("on an ordinary cluster", () => {
+  useCluster(startWithJackdaw);
+  test("witnesses: each one notices a loss", () => noticeLosses());
+  test("reboot: all storage nodes restart in turn", () => rebootNodes(reader));
+  test("disk: one dies and is replaced, and the volume grows", () => replaceDisk(reader));
+  test("full: the cluster runs full, and gets space back", () => runFull(reader));
+  test("backup: VolSync saves and restores the database", () => restoreBackup(reader));
+});
+
+describe("on a cluster of Rook", () => {
+  useCluster(startWithRook);
+  test("rook: Jackdaw takes it over, and gives it back", () => moveFromRook(reader));
+});
+
+describe("on a cluster of an earlier release", () => {
+  useCluster(startWithRelease);
+  test("operator: it goes forward, back, and forward again", () => updateOperator(reader));
+});
+
+describe("on a cluster with Ceph 18", () => {
+  useCluster(startWithCeph18);
+  test("ceph: it is updated to 20, and gets new keys", () => updateCeph(reader));
+});
+
+describe("on a cluster with fencing", () => {
+  useCluster(startWithFencing);
+  test("power: the node of the database, a mon and an OSD dies", () => losePower(reader));
+});

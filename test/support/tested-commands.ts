@@ -161,6 +161,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Install: "test/e2e/embedded.test.ts",
     "Install with the charts": "test/e2e/nodes/monitoring.test.ts",
   },
+  "docs/volume-backups.md": {
+    "Save a claim": "test/e2e/database/volsync.ts",
+    "Restore a claim": "test/e2e/database/volsync.ts",
+  },
   "docs/reference/settings.md": {
     "Settings in a ConfigMap": "test/e2e/long/plugin.test.ts",
   },

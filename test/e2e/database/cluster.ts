@@ -24,6 +24,13 @@ export type Disks = Readonly<Record<string, readonly string[]>>;
 /** Small, because one chapter fills the disks. */
 export const diskSize = "6G";
 
+/** As in manifests/cluster.yaml. An OSD without a request stalls while another Pod starts. */
+const resources = {
+  mon: { requests: { cpu: "250m" } },
+  mgr: { requests: { cpu: "250m" } },
+  osd: { requests: { cpu: "500m" } },
+};
+
 /** The words of the manual for the operator's image. */
 export const ownImage = { "REGISTRY/jackdaw": "jackdaw/operator" };
 
@@ -63,10 +70,16 @@ export const keepPluginsOnKernelNodes = () => patchDrivers({ nodePlugin: onEithe
  * those of the CephCluster's spec.
  */
 export async function startWitnesses(reader: Reader, disks: Disks, fields = {}): Promise<void> {
-  // PGs that split would pause the witnesses, at other times in each run
-  const config = { osd_pool_default_pg_autoscale_mode: "off", osd_pool_default_pg_num: "8" };
+  const config = {
+    // PGs that split would pause the witnesses, at other times in each run
+    osd_pool_default_pg_autoscale_mode: "off",
+    osd_pool_default_pg_num: "8",
+    // as docs/operating.md advises for its gate
+    bluestore_slow_ops_warn_lifetime: "120",
+  };
   const cluster = await clusterForRook({ mons: 3, mgrs: 2, devices: disks, config });
-  await applyObjects({ ...cluster, spec: { ...cluster.spec, ...nodeGateSpec(), ...fields } });
+  const spec = { ...cluster.spec, resources, ...nodeGateSpec(), ...fields };
+  await applyObjects({ ...cluster, spec });
   await kubectl(["apply", "-f", join(top, "test/e2e/database/services.yaml")]);
   await reader.do(`for kind in cephcluster cephblockpool cephfilesystemsubvolumegroup; do
     kubectl -n ${namespace} wait --for=jsonpath={.status.phase}=Ready $kind --all --timeout=10m

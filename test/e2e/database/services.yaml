@@ -11,7 +11,7 @@ metadata: { name: myfs, namespace: rook-ceph }
 spec:
   metadataPool: { replicated: { size: 3 } }
   dataPools: [{ name: replicated, replicated: { size: 3 } }]
-  metadataServer: { activeCount: 1, activeStandby: true }
+  metadataServer: { activeCount: 1, activeStandby: true, resources: { requests: { cpu: 250m } } }
 ---
 apiVersion: ceph.rook.io/v1
 kind: CephFilesystemSubVolumeGroup

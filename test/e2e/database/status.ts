@@ -17,11 +17,12 @@ export async function readStatus(reader: Reader): Promise<Status> {
 export const callsForHelp = ({ problems }: Status): ToldProblem[] =>
   problems.filter(({ severity }) => severity === "fault" || severity === "outage");
 
-/** Waits until the worst problem has this code, and gives it. */
+/** Waits until the worst problem has this code; prints it, and gives it. */
 export function whenStatusNames(reader: Reader, code: string): Promise<ToldProblem> {
   const names = async () => {
     const [worst] = callsForHelp(await readStatus(reader));
     if (worst?.code !== code) throw new Error(`the worst problem is ${JSON.stringify(worst)}`);
+    process.stdout.write(`the status says: ${JSON.stringify(worst)}\n`);
     return worst;
   };
   return eventually(`the status names ${code}`, names, { ...patiently, seconds: 300 });

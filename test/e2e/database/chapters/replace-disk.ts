@@ -39,7 +39,7 @@ async function loseAndReplaceDisk(reader: Reader): Promise<void> {
   const [annotate, findNewDisk] = commandsOf(page, "Replace or remove an OSD");
   const [stop, destroy] = commandsOf(page, "If no other host can take the data");
 
-  // like a disk whose controller has failed, it stays in /dev, and fails each request
+  // like an SSD whose controller has failed, it stays in /dev without its size and its data
   await testCluster.growDisk(disk, "0");
   const problem = await whenStatusNames(reader, "DaemonDown");
   expect(problem.summary).toContain(`osd.${id} on node2`);

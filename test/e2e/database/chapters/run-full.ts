@@ -62,7 +62,7 @@ export async function runFull(reader: Reader): Promise<void> {
     await inPostgres("touch /tmp/stop");
     await reader.follow(page, "If the cluster is full");
     await inPostgres("rm /data/dump");
-    await reader.follow(page, "Trim the volumes");
+    await reader.follow(page, "Reclaim the space of deleted files");
     const isBelow = (percent: number) => async () =>
       expect(await percentUsed()).toBeLessThan(percent);
     await eventually("the dump's space is free", isBelow(94), patiently);

@@ -21,16 +21,21 @@ def sync(path: Path) -> None:
 class Files(BaseHTTPRequestHandler):
     def do_PUT(self) -> None:
         file = FOLDER / Path(self.path).name
-        file.write_bytes(self.rfile.read(int(self.headers["Content-Length"])))
-        sync(file)
-        sync(FOLDER)
-        self.answer(b"")
+        try:
+            file.write_bytes(self.rfile.read(int(self.headers["Content-Length"])))
+            sync(file)
+            sync(FOLDER)
+        except OSError as error:
+            self.answer(500, str(error))
+        else:
+            self.answer(200, "")
 
     def do_GET(self) -> None:
-        self.answer(json.dumps({file.name: file.read_text() for file in FOLDER.iterdir()}).encode())
+        self.answer(200, json.dumps({file.name: file.read_text() for file in FOLDER.iterdir()}))
 
-    def answer(self, body: bytes) -> None:
-        self.send_response_only(200)
+    def answer(self, status: int, text: str) -> None:
+        body = text.encode()
+        self.send_response_only(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)

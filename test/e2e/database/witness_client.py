@@ -52,9 +52,9 @@ class Files:
         self.server = urllib3.HTTPConnectionPool("files", 8000, retries=False, timeout=urllib3.Timeout(connect=3, read=90))
 
     def put(self, number: int, content: str) -> None:
-        status = self.server.request("PUT", f"/{number}", body=content).status
-        if status != 200:
-            raise OSError(f"the file server answered with {status}")
+        answer = self.server.request("PUT", f"/{number}", body=content)
+        if answer.status != 200:
+            raise OSError(answer.data.decode())
 
     def records(self) -> dict[int, str]:
         return {int(name): content for name, content in json.loads(self.server.request("GET", "/").data).items()}

@@ -7,10 +7,10 @@ import { eventually, rest } from "../../support/eventually.ts";
 import { kubectl } from "../../support/kubectl.ts";
 import type { Reader } from "../../support/reader.ts";
 import { inPostgres } from "../applications.ts";
-import { expectNoFailedWrite, expectNothingLost, observe } from "../chapter.ts";
+import { expectNothingLost, observe } from "../chapter.ts";
 import { diskSize } from "../cluster.ts";
 import { patiently, whenStatusNames } from "../status.ts";
-import { acknowledged } from "../witnesses.ts";
+import { acknowledged, type Write } from "../witnesses.ts";
 
 const page = "docs/get-space-back.md";
 
@@ -72,5 +72,9 @@ export async function runFull(reader: Reader): Promise<void> {
   });
 
   await expectNothingLost();
-  expectNoFailedWrite(episode);
+  const errorsOf = (name: Write["witness"]) =>
+    episode.writes.filter(({ witness }) => witness === name).flatMap(({ errors }) => errors);
+  expect(errorsOf("database")).toEqual([]);
+  expect(errorsOf("files").join()).toContain("No space left on device");
+  expect(errorsOf("bucket").join()).toContain("InsufficientCapacity");
 }

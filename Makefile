@@ -181,7 +181,7 @@ e2e-database: image ## takes PostgreSQL through updates, failures and a move fro
 	$(if $(filter-out $(chapters),$(T)),$(error T is '$(T)'; give some of: $(chapters)))
 	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
 	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+	@trap 'test/cluster/cluster down --purge' EXIT; CHAPTERS='$(chosen_chapters)' npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1800000 --testPathPatterns=test/e2e/database/database \
 	  --testNamePattern=" ($$(echo $(chosen_chapters) | tr ' ' '|')):"
 

@@ -1,11 +1,11 @@
 // `make e2e-database`: PostgreSQL, a file server and a bucket go through what happens to a cluster.
-// docs/databases.md has the results.
+// docs/performance.md has the results.
 
 import { afterAll, beforeAll, describe, test } from "@jest/globals";
 import { Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 import { losePower, startWithFencing } from "./chapters/lose-power.ts";
-import { moveFromRook, startWithRook } from "./chapters/move-from-rook.ts";
+import { moveFromRook, requireRook, startWithRook } from "./chapters/move-from-rook.ts";
 import { noticeLosses } from "./chapters/notice-losses.ts";
 import { rebootNodes } from "./chapters/reboot-nodes.ts";
 import { replaceDisk } from "./chapters/replace-disk.ts";
@@ -14,6 +14,12 @@ import { runFull } from "./chapters/run-full.ts";
 import { startWithCeph18, updateCeph } from "./chapters/update-ceph.ts";
 import { startWithRelease, updateOperator } from "./chapters/update-operator.ts";
 import { startWithJackdaw } from "./cluster.ts";
+import { requireVolSync } from "./volsync.ts";
+
+// a missing folder shall end the run now, and not after half an hour
+const chosen = process.env["CHAPTERS"]?.split(" ") ?? [];
+if (chosen.includes("rook")) requireRook();
+if (chosen.includes("backup")) requireVolSync();
 
 let reader: Reader;
 

@@ -71,7 +71,8 @@ export async function lostWrites(): Promise<Write[]> {
   const writes = await acknowledged();
   const lostBy = async (witness: Write["witness"]) => {
     const command = ["python3", "-c", program, "intact", witness];
-    const intact = new Set(JSON.parse(await execInPod("default", client, command)) as number[]);
+    const printed = await execInPod("default", client, command, { seconds: 600 });
+    const intact = new Set(JSON.parse(printed) as number[]);
     return writes.filter((write) => write.witness === witness && !intact.has(write.number));
   };
   return (await Promise.all(witnesses.map(lostBy))).flat();

@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { machine } from "node:os";
+import { basename } from "node:path";
 import { expect } from "@jest/globals";
 import { applyObjects, listObjects } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
@@ -20,19 +21,25 @@ import {
 const page = "docs/moving-from-rook.md";
 const manifests = ["crds.yaml", "common.yaml", "csi-operator.yaml", "operator.yaml"];
 
+/** The images and manifests in the folder `ROOK`. Throws if something is missing. */
+export function requireRook() {
+  const content = `Rook's ${manifests.join(", ")} in examples/`;
+  const files = manifests.map((name) => givenFile("ROOK", `examples/${name}`, content));
+  return { images: givenRook().images, files };
+}
+
 /** Gives the reader Rook's manifests, which allow the test cluster's loop devices. */
 export async function copyManifests(reader: Reader): Promise<void> {
-  for (const name of manifests) {
-    const content = `Rook's ${manifests.join(", ")} in examples/`;
-    const text = await readFile(givenFile("ROOK", `examples/${name}`, content), "utf8");
-    await reader.write(name, text.replace('LOOP_DEVICES: "false"', 'LOOP_DEVICES: "true"'));
+  for (const file of requireRook().files) {
+    const text = await readFile(file, "utf8");
+    await reader.write(basename(file), text.replace('LOOP_DEVICES: "false"', 'LOOP_DEVICES: "true"'));
   }
 }
 
 /** Starts a cluster and its witnesses with the Rook in the folder `ROOK`. */
 export async function startWithRook(reader: Reader): Promise<void> {
   await copyManifests(reader);
-  const disks = await startNodes(3, givenRook().images);
+  const disks = await startNodes(3, requireRook().images);
   await reader.do(`kubectl create -f crds.yaml -f common.yaml -f csi-operator.yaml
     kubectl wait --for=condition=Established crd --all
     kubectl create -f operator.yaml`);

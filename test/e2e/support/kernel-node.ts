@@ -26,6 +26,8 @@ function guest(which: 1 | 2, linux?: "6.12") {
     /** Among the nodes of the test cluster. */
     number,
     address: `198.18.0.${10 + number}`,
+    /** From here its own Pods get what it sends to their Services. */
+    routerAddress: `198.18.0.${11 + number}`,
 
     /**
      * Joins the running test cluster, with empty disks of these sizes, and is Ready. It lacks

@@ -16,6 +16,7 @@ import { images } from "../images.ts";
 import { patiently, whenStatusNames } from "../status.ts";
 import { whenAllWrite } from "../witnesses.ts";
 
+const page = "docs/dead-nodes.md";
 const { tolerations } = kernelNode.scheduling;
 const outOfService = {
   key: "node.kubernetes.io/out-of-service",
@@ -29,7 +30,12 @@ export async function startWithFencing(reader: Reader): Promise<void> {
   const ownDisk = await kernelNode.addDisk(diskSize);
   await kubectl(["label", "node", kernelNode.name, "topology.kubernetes.io/zone=zone3"]);
   await installJackdaw(reader);
-  await reader.follow("docs/dead-nodes.md", "Turn fencing on");
+  await reader.follow(page, "Turn fencing on");
+  // the node's own mon knows its clients by another address
+  await reader.follow(page, "The addresses of a node", {
+    node1: kernelNode.name,
+    "10.0.3.0/24,198.51.100.11": kernelNode.routerAddress,
+  });
   await patchDrivers({ nodePlugin: { tolerations: [...tolerations, outOfService] } });
   // a probe cannot always start in time on that node's one slow CPU
   const off = { disabled: true };

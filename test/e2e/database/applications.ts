@@ -23,7 +23,9 @@ const postgres = {
     { name: "PGUSER", value: "postgres" },
   ],
   // an orderly stop would write again from memory what the volume may have lost
-  lifecycle: { preStop: { exec: { command: ["pg_ctl", "stop", "--mode=immediate", "--no-wait"] } } },
+  lifecycle: {
+    preStop: { exec: { command: ["pg_ctl", "stop", "--mode=immediate", "--no-wait"] } },
+  },
 };
 
 /** A StatefulSet that has the claim of its name in /data, and its Service. */

@@ -28,13 +28,14 @@ export function whenStatusNames(reader: Reader, code: string): Promise<ToldProbl
   return eventually(`the status names ${code}`, names, { ...patiently, seconds: 300 });
 }
 
-/** Waits until the status has at most warnings, and Ceph itself has answered. */
+/** Waits until the status has at most warnings, and Ceph itself calls all PGs clean. */
 export async function whenAllIsWell(reader: Reader): Promise<void> {
   const isWell = async () => {
-    const { problems, ceph } = await readStatus(reader);
+    const { problems, ceph, placementGroups } = await readStatus(reader);
     const open = problems.filter(({ severity }) => severity !== "warning" && severity !== "note");
     expect(open).toEqual([]);
     expect(ceph?.isLive).toBe(true);
+    expect(placementGroups?.clean).toBe(placementGroups?.total ?? "unknown");
   };
   await eventually("the status has at most warnings", isWell, patiently);
 }

@@ -1,7 +1,6 @@
 // `make e2e-flux FLUX=folder ROOK=folder`: docs/moving-with-flux.md, from the real Rook and back.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { machine } from "node:os";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../../src/kube/kinds.ts";
@@ -21,7 +20,7 @@ import {
 import { bootstrap, clusterRelease, operatorRelease } from "../support/flux-repository.ts";
 import { kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
-import { givenRook } from "../support/other-operator.ts";
+import { givenRook, overrideForRook } from "../support/other-operator.ts";
 import { Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
@@ -49,12 +48,7 @@ function watchOperators(events: string[]): ChildProcess {
 /** Lets Rook use loop devices and Debian's build of Ceph. */
 async function adaptRookToTestCluster(flux: Flux): Promise<void> {
   await flux.editValues(operatorRelease, { allowLoopDevices: true });
-  await flux.add(operatorRelease, {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "rook-config-override", namespace },
-    data: { config: `[global]\nosd_class_dir = /usr/lib/${machine()}-linux-gnu/rados-classes\n` },
-  });
+  await flux.add(operatorRelease, overrideForRook);
   // Rook waits for the mgr's module prometheus, and its chart has no value against that
   const operation = { op: "add", path: "/spec/monitoring/metricsDisabled", value: true };
   const patches = [{ target: { kind: "CephCluster" }, patch: JSON.stringify([operation]) }];

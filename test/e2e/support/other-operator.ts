@@ -1,9 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
+import { machine } from "node:os";
 import { basename, resolve } from "node:path";
 import { cephCluster } from "./ceph-cluster.ts";
 import { eventually } from "./eventually.ts";
 import { kubectl } from "./kubectl.ts";
-import { operator } from "./operator.ts";
+import { namespace, operator } from "./operator.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
 /**
@@ -39,6 +40,14 @@ export function givenRook(): OtherOperator {
   if (rook === undefined) throw new Error(`ROOK is "${folder}"; give ${operatorFolder}`);
   return rook;
 }
+
+/** Under Rook, Debian's OSDs need this to find their classes. */
+export const overrideForRook = {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "rook-config-override", namespace },
+    data: { config: `[global]\nosd_class_dir = /usr/lib/${machine()}-linux-gnu/rados-classes\n` },
+  };
 
 /** A CephCluster that Rook can start here. */
 export async function clusterForRook(

@@ -3,6 +3,7 @@
 
 import { expect } from "@jest/globals";
 import type { Pod } from "../../../../src/kube/index.ts";
+import { nodeGateSpec } from "../../../support/node-gate.ts";
 import { patchDrivers } from "../../support/csi-cluster.ts";
 import { csiImages } from "../../support/csi-images.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -41,7 +42,7 @@ export async function startWithFencing(reader: Reader): Promise<void> {
   const off = { disabled: true };
   const fields = {
     placement: { ...kernelNode.placement, mon: { tolerations } },
-    healthCheck: { livenessProbe: { mon: off, osd: off } },
+    healthCheck: { ...nodeGateSpec().healthCheck, livenessProbe: { mon: off, osd: off } },
   };
   await startWitnesses(reader, { ...disks, [kernelNode.name]: [ownDisk] }, fields);
 

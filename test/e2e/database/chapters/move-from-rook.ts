@@ -1,12 +1,11 @@
 // docs/moving-from-rook.md, with Rook's manifests and Rook's drivers.
 
 import { readFile } from "node:fs/promises";
-import { machine } from "node:os";
 import { basename } from "node:path";
 import { expect } from "@jest/globals";
 import { applyObjects, listObjects } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
-import { givenRook } from "../../support/other-operator.ts";
+import { givenRook, overrideForRook } from "../../support/other-operator.ts";
 import { givenFile } from "../../support/program-image.ts";
 import type { Reader } from "../../support/reader.ts";
 import { type Episode, expectNothingLost, expectUneventful, observe } from "../chapter.ts";
@@ -32,7 +31,10 @@ export function requireRook() {
 export async function copyManifests(reader: Reader): Promise<void> {
   for (const file of requireRook().files) {
     const text = await readFile(file, "utf8");
-    await reader.write(basename(file), text.replace('LOOP_DEVICES: "false"', 'LOOP_DEVICES: "true"'));
+    await reader.write(
+      basename(file),
+      text.replace('LOOP_DEVICES: "false"', 'LOOP_DEVICES: "true"'),
+    );
   }
 }
 
@@ -44,13 +46,7 @@ export async function startWithRook(reader: Reader): Promise<void> {
     kubectl wait --for=condition=Established crd --all
     kubectl create -f operator.yaml`);
   await keepPluginsOnKernelNodes();
-  // under Rook, Debian's OSDs do not find their classes by themselves
-  await applyObjects({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "rook-config-override", namespace },
-    data: { config: `[global]\nosd_class_dir = /usr/lib/${machine()}-linux-gnu/rados-classes\n` },
-  });
+  await applyObjects(overrideForRook);
   await startWitnesses(reader, disks);
 }
 
@@ -60,15 +56,20 @@ async function driverPods(): Promise<string[]> {
 }
 
 /** The page has the user stop one operator before the next starts, and the status rightly objects. */
-function withOperator(episode: Episode): Episode {
-  const statuses = episode.statuses.filter(({ operator }) => operator === "running");
-  expect(statuses).not.toEqual([]);
-  return { ...episode, statuses };
+function sinceStartOf(name: "Jackdaw" | "Rook", episode: Episode): Episode {
+  const first = episode.statuses.findIndex(
+    ({ operator, operatorProgram }) => operator === "running" && operatorProgram?.name === name,
+  );
+  expect(first).not.toBe(-1);
+  return { ...episode, statuses: episode.statuses.slice(first) };
 }
 
 /** Moves the cluster of `startWithRook` to Jackdaw, and back. */
 export async function moveFromRook(reader: Reader): Promise<void> {
   const drivers = await driverPods();
+
+  // the exit code 2 says that the operator would take the cluster over, and change something
+  expect(await reader.do("jackdaw plan >&2 || echo $?")).toBe("2\n");
 
   const move = await observe(reader, "move from Rook", () =>
     restartingAllDaemons(() => reader.follow(page, "Move", ownImage)),
@@ -80,5 +81,5 @@ export async function moveFromRook(reader: Reader): Promise<void> {
   await expectNothingLost();
 
   expect(await driverPods()).toEqual(drivers);
-  expectUneventful(withOperator(move), withOperator(wayBack));
+  expectUneventful(sinceStartOf("Jackdaw", move), sinceStartOf("Rook", wayBack));
 }

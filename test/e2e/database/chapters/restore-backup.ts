@@ -15,7 +15,11 @@ import { lostWrites } from "../witnesses.ts";
 
 /** When Kubernetes began to take the last snapshot, to the second. */
 async function timeOfSnapshot(): Promise<number> {
-  const events = ["events", "--field-selector=reason=CreatingSnapshot", "--sort-by=.firstTimestamp"];
+  const events = [
+    "events",
+    "--field-selector=reason=CreatingSnapshot",
+    "--sort-by=.firstTimestamp",
+  ];
   return Date.parse(await kubectl(["get", ...events, "-o=jsonpath={.items[-1].firstTimestamp}"]));
 }
 

@@ -1,13 +1,13 @@
 // docs/operating.md, "Upgrade Ceph", and docs/keys.md.
 
 import { expect } from "@jest/globals";
+import { ceph } from "../../support/ceph-cluster.ts";
 import { kernelNode } from "../../support/kernel-node.ts";
 import { commandsOf, filledIn, type Reader } from "../../support/reader.ts";
 import { testCluster } from "../../support/test-cluster.ts";
 import { expectNothingLost, expectUneventful, observe } from "../chapter.ts";
-import { installJackdaw, restartingAllDaemons, startNodes, startWitnesses } from "../cluster.ts";
+import { installJackdaw, startNodes, startWitnesses } from "../cluster.ts";
 import { images } from "../images.ts";
-import { readStatus, whenAllIsWell } from "../status.ts";
 
 const keys = "docs/keys.md";
 
@@ -26,19 +26,19 @@ export async function updateCeph(reader: Reader): Promise<void> {
   const mappedWith = () => kernelNode.run("cat /sys/bus/rbd/devices/*/config_info");
   expect(await mappedWith()).toContain("name=csi-rbd-node,");
 
-  const update = await observe(reader, "update of Ceph", () =>
-    restartingAllDaemons(() => reader.follow("docs/operating.md", "Upgrade Ceph", { NEWER: tag })),
-  );
-  expect((await readStatus(reader)).versions).toEqual([tag.slice(1)]);
-  const rotation = await observe(reader, "rotation of the keys", async () => {
-    await restartingAllDaemons(() => reader.follow(keys, "Replace the keys of daemons"));
+  const episode = await observe(reader, "update of Ceph and its keys", async () => {
+    await reader.follow("docs/operating.md", "Upgrade Ceph", { NEWER: tag });
+    await reader.follow(keys, "Replace the keys of daemons");
     await reader.do(filledIn(askForKeys, { '"keyType":"aes256k",': "" }));
   });
+  const { overall } = await ceph<{ overall: object }>("versions");
+  expect(Object.keys(overall)).toEqual([expect.stringContaining(tag.slice(1))]);
 
   // this mounts the volumes again, as the page asks before the old users go
   await expectNothingLost();
   expect(await mappedWith()).toContain("name=csi-rbd-node.2,");
-  await reader.do(removeOldUsers);
-  await whenAllIsWell(reader);
-  expectUneventful(update, rotation);
+  const removal = await observe(reader, "removal of the old users", async () => {
+    await reader.do(removeOldUsers);
+  });
+  expectUneventful(episode, removal);
 }

@@ -88,15 +88,30 @@ export async function expectNothingLost(): Promise<void> {
   await checkDatabase();
 }
 
-/** Expects that the applications on volumes have at most waited. Clients of S3 retry a request. */
+/** Expects that the applications on volumes have at most waited. The SDKs for S3 retry twice. */
 export function expectNoFailedWrite({ writes }: Episode): void {
-  const failed = writes.filter(({ witness, failures }) => witness !== "bucket" && failures > 0);
-  expect(failed).toEqual([]);
+  const hasFailed = ({ witness, failures }: Write) => failures > (witness === "bucket" ? 2 : 0);
+  expect(writes.filter(hasFailed)).toEqual([]);
 }
 
-/** Expects of planned work that no write has failed, and that the status has asked for no help. */
+/** Expects that no transaction has waited for so many seconds. */
+export function expectPauseBelow(seconds: number, { writes }: Episode): void {
+  const isLate = (write: Write) => write.witness === "database" && secondsOf(write) >= seconds;
+  expect(writes.filter(isLate)).toEqual([]);
+}
+
+/**
+ * After these seconds, Ceph gives up on an OSD that has left without notice. Shorter pauses depend
+ * on the machine's load, so they are only printed.
+ */
+const osdGrace = 20;
+
+/** Expects of planned work that no write has failed or hung, and that the status asked for no help. */
 export function expectUneventful(...episodes: Episode[]): void {
-  for (const episode of episodes) expectNoFailedWrite(episode);
+  for (const episode of episodes) {
+    expectNoFailedWrite(episode);
+    expectPauseBelow(osdGrace, episode);
+  }
   const calls = episodes.flatMap(({ title, statuses }) =>
     statuses.flatMap(callsForHelp).map(({ code, summary }) => `${title}: ${summary} [${code}]`),
   );

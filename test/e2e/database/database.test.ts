@@ -36,7 +36,9 @@ function useCluster(start: (reader: Reader) => Promise<void>): void {
 }
 
 describe("on an ordinary cluster", () => {
-  useCluster(startWithJackdaw);
+  // the first chapter begins with an earlier operator, and ends with today's
+  useCluster(chosen.includes("operator") ? startWithRelease : startWithJackdaw);
+  test("operator: it goes forward, back, and forward again", () => updateOperator(reader));
   test("witnesses: each one notices a loss", () => noticeLosses());
   test("reboot: all storage nodes restart in turn", () => rebootNodes(reader));
   test("disk: one dies and is replaced, and the volume grows", () => replaceDisk(reader));
@@ -47,11 +49,6 @@ describe("on an ordinary cluster", () => {
 describe("on a cluster of Rook", () => {
   useCluster(startWithRook);
   test("rook: Jackdaw takes it over, and gives it back", () => moveFromRook(reader));
-});
-
-describe("on a cluster of an earlier release", () => {
-  useCluster(startWithRelease);
-  test("operator: it goes forward, back, and forward again", () => updateOperator(reader));
 });
 
 describe("on a cluster with Ceph 18", () => {

@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from typing import Protocol
 
 import boto3
@@ -70,7 +71,8 @@ class Bucket:
         self.bucket.put_object(Key=str(number), Body=content)
 
     def records(self) -> dict[int, str]:
-        return {int(each.key): each.get()["Body"].read().decode() for each in self.bucket.objects.all()}
+        with ThreadPoolExecutor(8) as pool:
+            return dict(pool.map(lambda each: (int(each.key), each.get()["Body"].read().decode()), self.bucket.objects.all()))
 
 
 STORES: dict[str, Callable[[], Store]] = {"database": Database, "files": Files, "bucket": Bucket}

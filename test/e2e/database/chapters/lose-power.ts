@@ -11,7 +11,7 @@ import { kernelNode, secondKernelNode } from "../../support/kernel-node.ts";
 import { getObject, kubectl } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
 import type { Reader } from "../../support/reader.ts";
-import { expectNothingLost, observe } from "../chapter.ts";
+import { expectNothingLost, expectPauseBelow, observe } from "../chapter.ts";
 import { daemonPods, diskSize, installJackdaw, startNodes, startWitnesses } from "../cluster.ts";
 import { images } from "../images.ts";
 import { patiently, whenStatusNames } from "../status.ts";
@@ -64,13 +64,13 @@ export async function losePower(reader: Reader): Promise<void> {
   const blocklist = () => reader.do("jackdaw tools ceph osd blocklist ls");
   const fence = `${kernelNode.address}:0/0`;
 
-  await observe(reader, "loss of power", async () => {
+  const episode = await observe(reader, "loss of power", async () => {
     await kernelNode.setPower("off");
+    const problem = await whenStatusNames(reader, "NodeNotReady");
+    expect(problem.summary).toContain(kernelNode.name);
     await whenAllWrite();
     expect(await nodeOfDatabase()).toBe(secondKernelNode.name);
     expect(await blocklist()).toContain(fence);
-    const problem = await whenStatusNames(reader, "NodeNotReady");
-    expect(problem.summary).toContain(kernelNode.name);
 
     await kernelNode.setPower("on");
     const isLifted = async () => expect(await blocklist()).not.toContain(fence);
@@ -78,4 +78,5 @@ export async function losePower(reader: Reader): Promise<void> {
   });
 
   await expectNothingLost();
+  expectPauseBelow(120, episode);
 }

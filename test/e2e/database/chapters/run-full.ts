@@ -42,6 +42,8 @@ async function forgetLargeVolume(): Promise<string> {
 }
 
 async function expectDatabaseWaits(): Promise<void> {
+  // the clients learn of it with the next map
+  await rest(3000);
   const since = Date.now();
   await rest(5000);
   expect((await acknowledged(since)).filter(({ witness }) => witness === "database")).toEqual([]);
@@ -61,6 +63,7 @@ export async function runFull(reader: Reader): Promise<void> {
     expect(await percentUsed()).toBeLessThan(96);
     await inPostgres("touch /tmp/stop");
     await reader.follow(page, "If the cluster is full");
+    expect(await reader.follow(page, "See what uses the space")).toContain("default/forgotten");
     await inPostgres("rm /data/dump");
     await reader.follow(page, "Reclaim the space of deleted files");
     const isBelow = (percent: number) => async () =>
@@ -69,6 +72,8 @@ export async function runFull(reader: Reader): Promise<void> {
     await reader.follow(page, "Delete Released volumes", { VOLUME: volume });
     await eventually("the volume's space is free", isBelow(50), patiently);
     await reader.follow(page, "Set the limit back");
+    const isHealthy = async () => expect(await toolbox(["ceph", "health"])).toMatch(/^HEALTH_OK/);
+    await eventually("Ceph has no warning", isHealthy, patiently);
   });
 
   await expectNothingLost();

@@ -2,6 +2,7 @@
 
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
+import { expect } from "@jest/globals";
 import { withCheckout } from "../../../releases/check-out.ts";
 import { commandsOf, filledIn, type Reader } from "../../support/reader.ts";
 import { run } from "../../support/run.ts";
@@ -18,7 +19,7 @@ import {
 const release = "bdbeb5e5";
 
 /** Builds the release's image, and gives its tar. The reader gets its manifests in a subfolder. */
-export function buildRelease(reader: Reader): Promise<string> {
+function buildRelease(reader: Reader): Promise<string> {
   return withCheckout(release, async (tree) => {
     const tar = join(reader.folder, "operator.tar");
     await run("npm", ["run", "--silent", "--prefix", tree, "build"]);
@@ -51,5 +52,7 @@ export async function updateOperator(reader: Reader): Promise<void> {
   ];
 
   await expectNothingLost();
+  const tags = episodes.map(({ statuses }) => statuses.at(-1)?.operatorProgram?.version);
+  expect(tags).toEqual(["dev", release, "dev"]);
   expectUneventful(...episodes);
 }

@@ -35,6 +35,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/disks.md": {
     "Select or add disks": "test/e2e/long/task-pages.test.ts",
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
+    "If no other host can take the data": "test/e2e/database/chapters/replace-disk.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/fast-volumes.md": { "Find the busy claim": "test/e2e/csi/busy-claim.test.ts" },
@@ -56,6 +57,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/keys.md": {
     "Replace the keys of daemons": "test/e2e/long/task-pages.test.ts",
     "A CephClient": "test/e2e/long/task-pages.test.ts",
+    "The CSI drivers": "test/e2e/database/chapters/update-ceph.ts",
   },
   "docs/mirroring.md": {
     "Create the pool in both clusters": "test/e2e/long/task-pages.test.ts",
@@ -111,6 +113,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "The package": "test/e2e/package.test.ts",
   },
   "docs/volumes.md": {
+    "Resize a PVC": "test/e2e/database/chapters/replace-disk.ts",
     "Encrypted volumes": "test/e2e/csi/volume-kinds.test.ts",
   },
   "docs/with-rook.md": {
@@ -160,6 +163,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/monitoring.md": {
     Install: "test/e2e/embedded.test.ts",
     "Install with the charts": "test/e2e/nodes/monitoring.test.ts",
+  },
+  "docs/dead-nodes.md": {
+    "Turn fencing on": "test/e2e/database/chapters/lose-power.ts",
+    "The addresses of a node": "test/e2e/database/chapters/lose-power.ts",
   },
   "docs/volume-backups.md": {
     "Save a claim": "test/e2e/database/volsync.ts",

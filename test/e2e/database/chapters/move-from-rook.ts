@@ -28,7 +28,7 @@ export function requireRook() {
 }
 
 /** Gives the reader Rook's manifests, which allow the test cluster's loop devices. */
-export async function copyManifests(reader: Reader): Promise<void> {
+async function copyManifests(reader: Reader): Promise<void> {
   for (const file of requireRook().files) {
     const text = await readFile(file, "utf8");
     await reader.write(

@@ -201,11 +201,11 @@ describe("a drain", () => {
 });
 
 describe("a restart of mons", () => {
-  async function restarted(...ids: string[]) {
+  async function restarted(ids: string[], type: "unready" | "stuck" = "unready") {
     const scene = await plannedScene();
     const { world, kube } = scene;
     const warning = { reason: "Unhealthy", message: "Startup probe failed: no socket" };
-    world.sim.faults.onStart(() => ({ type: "unready", warning }));
+    world.sim.faults.onStart(() => ({ type, warning }));
     for (const mon of ids)
       for (const { metadata } of await kube.list(Pod, { labels: { mon } }))
         await kube.delete(Pod, metadata);
@@ -216,14 +216,17 @@ describe("a restart of mons", () => {
     return { world, stateAfter };
   }
 
-  test("may fail the startup probe for 90 s", async () => {
-    const { stateAfter } = await restarted("a");
+  test.each([
+    ["runs", "unready"],
+    ["does not show as running yet", "stuck"],
+  ] as const)("may fail the startup probe for 90 s, if the container %s", async (_, type) => {
+    const { stateAfter } = await restarted(["a"], type);
 
     expect([await stateAfter(60), await stateAfter(80)]).toEqual(["progress", "fault"]);
   });
 
   test("may keep Ceph silent for an election, although most are not ready yet", async () => {
-    const { world, stateAfter } = await restarted("a", "b");
+    const { world, stateAfter } = await restarted(["a", "b"]);
     world.ceph.intercept(({ prefix }) => {
       throw new CephError("timedOut", prefix, "no answer within 4 s");
     });

@@ -142,7 +142,9 @@ export function isStartingSlowly(
   pod: Pod,
   trouble: Trouble | undefined,
 ): boolean {
-  return trouble?.code === "failsProbe" && hasJustStarted(pod, now);
+  // the event of a failed probe can arrive before the Pod's status shows a running container
+  const since = runningSince(pod) ?? readySince(pod);
+  return trouble?.code === "failsProbe" && hasJustStarted(pod, now, since);
 }
 
 /** Whether the Pod of a mon is being replaced, so that the mons may be electing a leader. */

@@ -25,9 +25,9 @@ const startMs = 30_000;
 const warmUpMs = 90_000;
 
 /** Whether a Pod's containers run for the first time, and may not have passed their probes yet. */
-export function hasJustStarted(pod: Pod, now: number): boolean {
+export function hasJustStarted(pod: Pod, now: number, since = runningSince(pod)): boolean {
   const hasRestarted = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0);
-  return !hasRestarted && now - (runningSince(pod) ?? 0) < warmUpMs;
+  return !hasRestarted && now - (since ?? 0) < warmUpMs;
 }
 
 /**

@@ -10,6 +10,20 @@ const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
   cluster: ["src/kinds/ceph-cluster"],
   kinds: ["src/kinds", "test/kinds"],
   commands: ["src/cli"],
+  faults: ["test/why-not", "test/crash"],
+  layers: [
+    "src/api",
+    "src/capacity",
+    "src/ceph",
+    "src/csi",
+    "src/daemons",
+    "src/examples",
+    "src/pools",
+    "src/reconcile",
+    "src/rgw",
+    "src/simceph",
+    "src/simkube",
+  ],
 };
 
 const signsOfOwnContext: readonly RegExp[] = [

@@ -1,0 +1,3 @@
+import { describeSuite } from "./describe-suite.ts";
+
+describeSuite(import.meta.filename);

@@ -43,11 +43,11 @@ export function givenRook(): OtherOperator {
 
 /** Under Rook, Debian's OSDs need this to find their classes. */
 export const overrideForRook = {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "rook-config-override", namespace },
-    data: { config: `[global]\nosd_class_dir = /usr/lib/${machine()}-linux-gnu/rados-classes\n` },
-  };
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "rook-config-override", namespace },
+  data: { config: `[global]\nosd_class_dir = /usr/lib/${machine()}-linux-gnu/rados-classes\n` },
+};
 
 /** A CephCluster that Rook can start here. */
 export async function clusterForRook(

@@ -15,7 +15,7 @@ import { acknowledged, type Write } from "../witnesses.ts";
 const page = "docs/get-space-back.md";
 
 /** Ceph learns of a full OSD only after seconds, so a quick writer would overfill small disks. */
-const slowDump = `(while [ ! -e /tmp/stop ]; do head -c 3M /dev/zero; sync /data/dump; sleep 1; done) >/data/dump 2>&1 &`;
+const slowDump = `(while [ ! -e /tmp/stop ]; do head -c 3M /dev/zero; sync /data/dump; sleep 1; done; rm /tmp/stop) >/data/dump 2>&1 &`;
 
 /** The highest value in the column %USE of `ceph osd df`. */
 async function percentUsed(): Promise<number> {
@@ -64,7 +64,8 @@ export async function runFull(reader: Reader): Promise<void> {
     await inPostgres("touch /tmp/stop");
     await reader.follow(page, "If the cluster is full");
     expect(await reader.follow(page, "See what uses the space")).toContain("default/forgotten");
-    await inPostgres("rm /data/dump");
+    // the file keeps its space until its writer has ended
+    await inPostgres("while [ -e /tmp/stop ]; do sleep 1; done; rm /data/dump");
     await reader.follow(page, "Reclaim the space of deleted files");
     const isBelow = (percent: number) => async () =>
       expect(await percentUsed()).toBeLessThan(percent);

@@ -78,7 +78,7 @@ export interface CephIdentity {
 
 /**
  * Provides connections to clusters. A connection is created on first use and reused while the
- * identity stays the same. It holds no state: losing it costs only time.
+ * cluster stays the same, with the latest identity. It holds no state: losing it costs only time.
  */
 export interface CephConnector {
   /** Does not wait for the cluster; the first command does, up to its time limit. */

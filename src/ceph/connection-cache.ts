@@ -1,42 +1,100 @@
-import type { Ceph, CephConnector, CephIdentity } from "./ceph.ts";
+import type { Ceph, CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "./ceph.ts";
+import { isCephError } from "./ceph-error.ts";
+import { isMutation } from "./is-mutation.ts";
 
-/** A connection that reports whether it is still open. */
-export interface CachedConnection extends Ceph {
-  readonly closed: boolean;
-}
+/** Opens a connection with one key, to one set of mons. */
+type Open = (identity: CephIdentity) => Ceph;
 
 /**
- * A connector that keeps one connection for each namespace. A new identity replaces the connection
- * and closes the previous one.
+ * A connector that keeps one connection for each namespace. That connection follows its cluster to
+ * new keys and mons, so the passes that hold it go on. Another cluster in the namespace closes it.
  */
-export function createConnectionCache(
-  make: (identity: CephIdentity) => CachedConnection,
-): CephConnector {
-  const connections = new Map<string, { identity: CephIdentity; connection: CachedConnection }>();
+export function createConnectionCache(open: Open): CephConnector {
+  const connections = new Map<string, ClusterConnection>();
   return {
     connect(identity) {
       const known = connections.get(identity.namespace);
-      if (known !== undefined && !known.connection.closed && sameIdentity(known.identity, identity))
-        return known.connection;
-      void known?.connection.close();
-      const connection = make(identity);
-      connections.set(identity.namespace, { identity, connection });
+      if (known?.isOpenTo(identity.fsid)) {
+        known.follow(identity);
+        return known;
+      }
+      void known?.close();
+      const connection = new ClusterConnection(open, identity);
+      connections.set(identity.namespace, connection);
       return connection;
     },
     async release(namespace) {
       const known = connections.get(namespace);
       connections.delete(namespace);
-      await known?.connection.close();
+      await known?.close();
     },
     async close() {
-      const open = [...connections.values()];
+      const all = [...connections.values()];
       connections.clear();
-      await Promise.all(open.map(({ connection }) => connection.close()));
+      await Promise.all(all.map((connection) => connection.close()));
     },
   };
 }
 
-/** Whether two identities have the same cluster, addresses and user. */
-function sameIdentity(a: CephIdentity, b: CephIdentity): boolean {
-  return a.fsid === b.fsid && a.monHost === b.monHost && a.user === b.user && a.key === b.key;
+/** Sends each command with the latest identity of one cluster. */
+class ClusterConnection implements Ceph {
+  readonly #open: Open;
+  readonly #pending = new Set<Promise<unknown>>();
+  /** The connections of former identities, until their commands have ended. */
+  readonly #former = new Set<Ceph>();
+  #identity: CephIdentity;
+  #current: Ceph;
+  #isClosed = false;
+
+  constructor(open: Open, identity: CephIdentity) {
+    this.#open = open;
+    this.#identity = identity;
+    this.#current = open(identity);
+  }
+
+  isOpenTo(fsid: string): boolean {
+    return !this.#isClosed && this.#identity.fsid === fsid;
+  }
+
+  /** Later commands use `identity`. Pending ones end on the connection that they have. */
+  follow(identity: CephIdentity): void {
+    if (hasSameAccess(this.#identity, identity)) return;
+    const former = this.#current;
+    this.#identity = identity;
+    this.#current = this.#open(identity);
+    this.#former.add(former);
+    void Promise.allSettled(this.#pending).then(async () => {
+      await former.close();
+      this.#former.delete(former);
+    });
+  }
+
+  /**
+   * Ceph drops a key soon after the first use of the next one, so a question that fails with a
+   * former identity is asked again. A change is not, because it may have happened.
+   */
+  async command<T>(command: CephCommand, options?: CephCommandOptions): Promise<T> {
+    const connection = this.#current;
+    const answer = connection.command<T>(command, options);
+    this.#pending.add(answer);
+    try {
+      return await answer;
+    } catch (error) {
+      const hasCallerLeft = isCephError(error, "timedOut", "aborted");
+      if (connection === this.#current || hasCallerLeft || isMutation(command)) throw error;
+      return await this.command<T>(command, options);
+    } finally {
+      this.#pending.delete(answer);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([this.#current, ...this.#former].map((each) => each.close()));
+  }
+}
+
+/** Whether two identities have the same addresses, user and key. */
+function hasSameAccess(a: CephIdentity, b: CephIdentity): boolean {
+  return a.monHost === b.monHost && a.user === b.user && a.key === b.key;
 }

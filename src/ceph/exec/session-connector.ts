@@ -1,7 +1,13 @@
 import type { Clock, KubeReader, OpenPodSession } from "../../kube/index.ts";
-import type { CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "../ceph.ts";
+import type {
+  Ceph,
+  CephCommand,
+  CephCommandOptions,
+  CephConnector,
+  CephIdentity,
+} from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
-import { type CachedConnection, createConnectionCache } from "../connection-cache.ts";
+import { createConnectionCache } from "../connection-cache.ts";
 import { exchange, type HttpAnswer } from "../gateway/exchange.ts";
 import { defaultTimeoutMs, withinLimits } from "../limits.ts";
 import { runningMonPods } from "./mon-pods.ts";
@@ -24,10 +30,7 @@ export function createSessionConnector(options: SessionConnectorOptions): CephCo
   return createConnectionCache((identity) => connect(options, identity));
 }
 
-function connect(
-  { open, kube, clock }: SessionConnectorOptions,
-  identity: CephIdentity,
-): CachedConnection {
+function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephIdentity): Ceph {
   const { namespace } = identity;
   const closing = new AbortController();
   let current: ScriptSession | undefined;
@@ -85,9 +88,6 @@ function connect(
   };
 
   return {
-    get closed() {
-      return closing.signal.aborted;
-    },
     command: async <T>(command: CephCommand, options: CephCommandOptions = {}) => {
       const limits = { ...options, closing: closing.signal };
       return (await withinLimits(clock, command.prefix, limits, (givenUp) =>

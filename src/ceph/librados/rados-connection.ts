@@ -1,8 +1,7 @@
 import type { Clock } from "../../kube/index.ts";
 import { connectError, decodeAnswer, encodeCommand } from "../answer.ts";
-import type { CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
+import type { Ceph, CephCommand, CephCommandOptions, CephIdentity } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
-import type { CachedConnection } from "../connection-cache.ts";
 import {
   decodeRadosgwAdmin,
   isRadosgwAdmin,
@@ -34,7 +33,7 @@ const closePatienceMs = 2_000;
  * libuv's worker threads, and eight more if it stops in the middle of changes; the operator's image
  * has 128.
  */
-export class RadosConnection implements CachedConnection {
+export class RadosConnection implements Ceph {
   readonly #rados: () => Rados;
   readonly #clock: Clock;
   readonly #identity: CephIdentity;
@@ -72,11 +71,6 @@ export class RadosConnection implements CachedConnection {
     return (await withinLimits(this.#clock, command.prefix, limits, (givenUp) =>
       this.#send(command, options, givenUp),
     )) as T;
-  }
-
-  /** Whether `close` was called: the connection accepts no more commands. */
-  get closed(): boolean {
-    return this.#closing.signal.aborted;
   }
 
   async close(): Promise<void> {

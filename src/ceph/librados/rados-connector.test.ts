@@ -346,14 +346,14 @@ describe("the librados transport", () => {
     },
   );
 
-  test("the same identity gets the same connection; another one gets its own, and the old one is freed when its calls have ended", async () => {
+  test("the same identity gets the same connection; another cluster gets its own, and the old one is freed when its calls have ended", async () => {
     const ceph = connector.connect(identity);
     const pending = failure(ceph.command({ prefix: "status" }));
     await rados.last.letIn();
     const old = rados.last;
     expect(connector.connect({ ...identity })).toBe(ceph);
 
-    const other = connector.connect({ ...identity, monHost: "[v2:10.0.0.2:3300]" });
+    const other = connector.connect({ ...identity, fsid: "another" });
 
     expect(other).not.toBe(ceph);
     expect(await pending).toMatchObject({ code: "aborted" });
@@ -367,6 +367,80 @@ describe("the librados transport", () => {
     expect(connector.connect({ ...identity, namespace: "second" })).not.toBe(
       connector.connect(identity),
     );
+  });
+
+  describe.each([
+    ["key", { key: "next" }],
+    ["mon_host", { monHost: "[v2:10.0.0.2:3300]" }],
+  ])("when the cluster gets another %s during a command", (option, change) => {
+    const refusal = { ret: -13, out: "", outs: "permission denied" };
+
+    async function changeDuring(prefix: string) {
+      const ceph = connector.connect(identity);
+      const result = ceph.command({ prefix }).catch((error: unknown) => error);
+      await rados.last.letIn();
+      connector.connect({ ...identity, ...change });
+      await turn();
+      return { ceph, result, former: rados.last };
+    }
+
+    test("the command gets its answer, and then the former connection is freed", async () => {
+      const { result, former } = await changeDuring("osd pool create");
+
+      former.commands[0]?.end(answer("1"));
+
+      expect(await result).toBe(1);
+      await turn();
+      expect(former.isFreed).toBe(true);
+    });
+
+    test("the pass that holds the connection goes on with the new value", async () => {
+      const { ceph } = await changeDuring("status");
+
+      const next = ceph.command({ prefix: "osd dump" });
+      await rados.last.letIn();
+      rados.last.commands[0]?.end(answer("2"));
+
+      expect(await next).toBe(2);
+      expect([rados.last.options.get(option)]).toEqual(Object.values(change));
+    });
+
+    test("a refused question is asked again", async () => {
+      const { result, former } = await changeDuring("status");
+
+      former.commands[0]?.end(refusal);
+      await turn();
+      await rados.last.letIn();
+      rados.last.commands[0]?.end(answer("2"));
+
+      expect(await result).toBe(2);
+    });
+
+    test("a refused change is not sent again", async () => {
+      const { result, former } = await changeDuring("osd pool create");
+
+      former.commands[0]?.end(refusal);
+      await turn();
+
+      expect(rados.handles).toHaveLength(1);
+      expect(await result).toMatchObject({ code: "EACCES" });
+    });
+
+    test("a question without an answer ends at its time limit", async () => {
+      const { result } = await changeDuring("status");
+
+      await clock.advance(15_000);
+
+      expect(await result).toMatchObject({ code: "timedOut" });
+    });
+
+    test("closing ends the command too", async () => {
+      const { result } = await changeDuring("status");
+
+      void connector.close();
+
+      expect(await result).toMatchObject({ code: "aborted" });
+    });
   });
 
   test("closing fails pending commands, frees finished connections, and waits two seconds for the rest", async () => {

@@ -63,29 +63,12 @@ async function begin(workload: Workload): Promise<Beginning> {
 }
 
 function clusterOfWorkload(workload: Workload): Promise<Beginning> {
-  const {
-    from,
-    nodes = 3,
-    disks = () => "sdb",
-    deviceIntervalMs,
-    operatorNamespace,
-    hostnames,
-    ipFamilies,
-    exportersSince,
-  } = workload;
+  const { nodes = 3, disks = () => "sdb", hostnames, ...others } = optionsOf(workload);
   const ofNodes = Array.from({ length: nodes }, (_, index) => [
     disks(index + 1),
     hostnames?.(index + 1),
   ]);
-  const words = JSON.stringify([
-    from,
-    nodes,
-    ofNodes,
-    deviceIntervalMs,
-    operatorNamespace,
-    ipFamilies,
-    exportersSince,
-  ]);
+  const words = JSON.stringify([workload.from, ofNodes, others]);
   const made = ofClusters.get(words) ?? makeCluster(workload);
   ofClusters.set(words, made);
   return made;

@@ -81,6 +81,7 @@ export async function runFull(reader: Reader): Promise<void> {
   const errorsOf = (name: Write["witness"]) =>
     episode.writes.filter(({ witness }) => witness === name).flatMap(({ errors }) => errors);
   expect(errorsOf("database")).toEqual([]);
-  expect(errorsOf("files").join()).toContain("No space left on device");
+  // in a full cluster, the MDS creates files only for clients with a special capability
+  expect(errorsOf("files").join()).toContain("Permission denied");
   expect(errorsOf("bucket").join()).toContain("InsufficientCapacity");
 }

@@ -1,6 +1,7 @@
 import type { Ceph, CephCommand, CephCommandOptions, CephConnector, CephIdentity } from "./ceph.ts";
 import { isCephError } from "./ceph-error.ts";
 import { isMutation } from "./is-mutation.ts";
+import { addressParts, parseMonHost } from "./mon-host.ts";
 
 /** Opens a connection with one key, to one set of mons. */
 type Open = (identity: CephIdentity) => Ceph;
@@ -14,7 +15,7 @@ export function createConnectionCache(open: Open): CephConnector {
   return {
     connect(identity) {
       const known = connections.get(identity.namespace);
-      if (known?.isOpenTo(identity.fsid)) {
+      if (known?.isOpenTo(identity)) {
         known.follow(identity);
         return known;
       }
@@ -52,8 +53,8 @@ class ClusterConnection implements Ceph {
     this.#current = open(identity);
   }
 
-  isOpenTo(fsid: string): boolean {
-    return !this.#isClosed && this.#identity.fsid === fsid;
+  isOpenTo(identity: CephIdentity): boolean {
+    return !this.#isClosed && isSameCluster(this.#identity, identity);
   }
 
   /** Later commands use `identity`. Pending ones end on the connection that they have. */
@@ -71,7 +72,7 @@ class ClusterConnection implements Ceph {
 
   /**
    * Ceph drops a key soon after the first use of the next one, so a question that fails with a
-   * former identity is asked again. A change is not, because it may have happened.
+   * former identity is asked again, with a new time limit. A change is not: it may have happened.
    */
   async command<T>(command: CephCommand, options?: CephCommandOptions): Promise<T> {
     const connection = this.#current;
@@ -92,6 +93,17 @@ class ClusterConnection implements Ceph {
     this.#isClosed = true;
     await Promise.all([this.#current, ...this.#former].map((each) => each.close()));
   }
+}
+
+/**
+ * An import can give one cluster's fsid with the mons and the key of another. A pass that has checked
+ * the first must not change the second, so the two identities must also share a mon.
+ */
+function isSameCluster(a: CephIdentity, b: CephIdentity): boolean {
+  const addressesOf = ({ monHost }: CephIdentity) => parseMonHost(monHost).flatMap(addressParts);
+  const sharesMon =
+    a.monHost === b.monHost || addressesOf(a).some((address) => addressesOf(b).includes(address));
+  return a.fsid === b.fsid && sharesMon;
 }
 
 /** Whether two identities have the same addresses, user and key. */

@@ -369,9 +369,20 @@ describe("the librados transport", () => {
     );
   });
 
+  test("a pass does not follow its cluster's fsid to entirely different mons", async () => {
+    const ceph = connector.connect(identity);
+
+    connector.connect({ ...identity, monHost: "[v2:10.0.0.2:3300]", key: "of another cluster" });
+    const deletion = failure(ceph.command({ prefix: "osd pool rm" }));
+    await turn();
+
+    expect(rados.handles).toEqual([]);
+    expect(await deletion).toMatchObject({ code: "aborted" });
+  });
+
   describe.each([
     ["key", { key: "next" }],
-    ["mon_host", { monHost: "[v2:10.0.0.2:3300]" }],
+    ["mon_host", { monHost: "[v2:10.0.0.1:3300],[v2:10.0.0.2:3300]" }],
   ])("when the cluster gets another %s during a command", (option, change) => {
     const refusal = { ret: -13, out: "", outs: "permission denied" };
 

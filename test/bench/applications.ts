@@ -98,6 +98,8 @@ export async function undisturbedWrites(): Promise<Figures> {
         slowWrites.map((write) => describe(name, write)),
       );
     }
+    // the session of a killed client would lengthen the pause of CephFS in the next disturbance
+    for (const each of writers.values()) await each.finish();
     return figures;
   } finally {
     for (const each of writers.values()) each.stop();

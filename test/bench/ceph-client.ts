@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Secret, Service } from "../../src/kube/kinds.ts";
@@ -12,6 +13,9 @@ import { testCluster } from "../e2e/support/test-cluster.ts";
 export interface Reporter<T> {
   /** Throws if the program has ended by itself. */
   readonly lines: () => readonly T[];
+  /** Sends SIGTERM, and waits for the program's end. Rejects if that takes more than a minute. */
+  readonly finish: () => Promise<void>;
+  /** Kills the program. Its sessions with CephFS stay, and the next MDS waits for them. */
   readonly stop: () => void;
 }
 
@@ -58,6 +62,10 @@ export async function cephClient(node = 1): Promise<CephClient> {
           if ((child.exitCode ?? child.signalCode) !== null)
             throw new Error(`${file} has ended with ${child.exitCode ?? child.signalCode}`);
           return lines;
+        },
+        async finish() {
+          child.kill("SIGTERM");
+          await once(child, "exit", { signal: AbortSignal.timeout(60_000) });
         },
         stop: () => void child.kill("SIGKILL"),
       };

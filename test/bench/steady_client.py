@@ -1,12 +1,15 @@
 """Writes 4 KiB again and again in four threads, and prints a JSON line for each write that is acknowledged.
 
 Arguments: RBD, CephFS, or S3 with the store's address and the two keys. CEPH_ARGS has the mons and the admin's key.
+After SIGTERM, it finishes its writes and unmounts CephFS.
 """
+import atexit
 import base64
 import hmac
 import json
 import os
 import random
+import signal
 import sys
 import threading
 import time
@@ -41,6 +44,7 @@ def rbd_writer(thread: int) -> Write:
 def cephfs_writer(thread: int) -> Write:
     files = cephfs.LibCephFS(rados_inst=connect())
     files.mount()
+    atexit.register(files.shutdown)
 
     def write(place: int) -> None:
         # a new file, because the client could change an open one without the MDS
@@ -74,7 +78,7 @@ def s3_writer(thread: int) -> Write:
 
 def work(thread: int, write: Write) -> None:
     began, errors = time.time(), []
-    while True:
+    while not ending.is_set():
         try:
             write(random.randrange(PLACES))
         except (OSError, rbd.Error, cephfs.Error, urllib3.exceptions.HTTPError) as error:
@@ -87,6 +91,8 @@ def work(thread: int, write: Write) -> None:
         began, errors = time.time(), []
 
 
+ending = threading.Event()
+signal.signal(signal.SIGTERM, lambda *_: ending.set())
 writer = {"RBD": rbd_writer, "CephFS": cephfs_writer, "S3": s3_writer}[sys.argv[1]]
 threads = [threading.Thread(target=work, args=(number, writer(number))) for number in range(THREADS)]
 for each in threads:

@@ -199,6 +199,12 @@ describe("a kernel's RBD and CephFS volumes lose no write when another node lose
       },
       slowly,
     );
+    // only one mon has restarted, and mons with different timeouts may never elect a leader
+    await eventually("all mons have the profile's election timeout", async () => {
+      const option = "mon_election_timeout";
+      for (const mon of ["mon.a", "mon.b", "mon.c"])
+        expect(await ceph("tell", mon, "config", "get", option)).toEqual({ [option]: "2.000000" });
+    });
     // the OSDs' read leases from before last for 16 s
     await rest(16_000);
 

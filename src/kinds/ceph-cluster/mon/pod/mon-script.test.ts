@@ -108,8 +108,14 @@ test.each([
   );
 });
 
-test("a new cluster's mon leaves the interval between maps to the configuration, which flags and the admin socket would outrank", () => {
-  const later = `sleep() { :; }; python3() { echo "\${@: -3}" >&2; }; exec() { wait; echo "$@" >&2; }\n`;
+test("a new cluster's mon has short timeouts for a minute, and then nothing outranks the configuration", () => {
+  // the admin socket is silent at first, and again after the minute
+  const later = `
+command exec 3>&2
+sleep() { echo "sleep $1" >&3; slept=$1; }
+python3() { [ "\${slept:-60}" != 60 ] && echo "\${@: -3}" >&3; }
+exec() { wait; echo "$@" >&3; }
+`;
 
   expect(
     start({
@@ -120,10 +126,16 @@ test("a new cluster's mon leaves the interval between maps to the configuration,
       PROGRAMS: later,
     }).split("\n"),
   ).toEqual([
-    "config set mon_election_timeout 5",
-    "config set mon_probe_timeout 2",
-    "config set paxos_min_wait 0.05",
-    "ceph-mon --id=a --mgr-initial-modules= --mon-election-timeout=0.3 --mon-probe-timeout=0.2 --paxos-min-wait=0.01",
+    "sleep 0.1",
+    "config set mon_probe_timeout 0.2",
+    "config set mon_election_timeout 0.3",
+    "config set paxos_min_wait 0.01",
+    "sleep 60",
+    "sleep 1",
+    "config unset mon_probe_timeout 0.2",
+    "config unset mon_election_timeout 0.3",
+    "config unset paxos_min_wait 0.01",
+    "ceph-mon --id=a --mgr-initial-modules=",
   ]);
 });
 

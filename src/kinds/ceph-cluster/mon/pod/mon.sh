@@ -13,6 +13,13 @@ has_quorum() {
   [ -n "$1" ] && timeout 20 ceph --connect-timeout=15 --name=mon. "--keyring=$keyring" "--mon-host=$1" quorum_status </dev/null >/dev/null 2>&1
 }
 mon_key() { sed -n '/^\[mon\.\]/,/^\[[^m]/s/^[[:space:]]*key *= *//p' "$1" | head -n 1; }
+# Argument: set or unset. A flag cannot be unset, so it would hide the configuration until this mon restarts. Mons whose election timeouts
+# differ may never elect a leader while one mon is down.
+short_timeouts() {
+  for option in mon_probe_timeout=0.2 mon_election_timeout=0.3 paxos_min_wait=0.01; do
+    python3 -E -S -c "$ADMIN_SOCKET" "/run/ceph/ceph-mon.$MON_ID.asok" "config $1" "${option%%=*}" "${option#*=}" || return
+  done
+}
 
 denied=$(install -d -o ceph -g ceph "$store" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || fail "$denied"
 first=()
@@ -64,13 +71,11 @@ else
     *",$MON_ID,"*/*) ;; # the others have a quorum, which shorter timeouts would only disturb
     */"$MON_MEMBERS",*)
       # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
-      # shorter timeouts than Ceph's defaults, which the admin socket then restores
-      first+=(--mon-election-timeout=0.3 --mon-probe-timeout=0.2 --paxos-min-wait=0.01)
+      # shorter timeouts
       (
+        until short_timeouts set 2>/dev/null; do sleep 0.1; done
         sleep 60
-        for option in mon_election_timeout=5 mon_probe_timeout=2 paxos_min_wait=0.05; do
-          python3 -E -S -c "$ADMIN_SOCKET" "/run/ceph/ceph-mon.$MON_ID.asok" "config set" "${option%%=*}" "${option#*=}"
-        done
+        until short_timeouts unset; do sleep 1; done
       ) &
       ;;
   esac

@@ -13,7 +13,7 @@ import { testCluster } from "../e2e/support/test-cluster.ts";
 export interface Reporter<T> {
   /** Throws if the program has ended by itself. */
   readonly lines: () => readonly T[];
-  /** Sends SIGTERM, and waits for the program's end. Rejects if that takes more than a minute. */
+  /** Sends SIGTERM, and waits for the program's end. Rejects unless it succeeds within a minute. */
   readonly finish: () => Promise<void>;
   /** Kills the program. Its sessions with CephFS stay, and the next MDS waits for them. */
   readonly stop: () => void;
@@ -64,8 +64,10 @@ export async function cephClient(node = 1): Promise<CephClient> {
           return lines;
         },
         async finish() {
-          child.kill("SIGTERM");
-          await once(child, "exit", { signal: AbortSignal.timeout(60_000) });
+          const isRunning = child.kill("SIGTERM");
+          if (isRunning) await once(child, "exit", { signal: AbortSignal.timeout(60_000) });
+          if (child.exitCode !== 0)
+            throw new Error(`${file} has ended with ${child.exitCode ?? child.signalCode}`);
         },
         stop: () => void child.kill("SIGKILL"),
       };

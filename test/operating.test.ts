@@ -3,7 +3,7 @@ import { Secret } from "../src/kube/kinds.ts";
 import { cutPower, live, monsOf, restorePower, startWith } from "./support/mon-world.ts";
 import { createTestWorld } from "./support/test-world.ts";
 
-test("docs/operating.md: a cluster whose identity was lost works again with the saved Secret", async () => {
+test("docs/operate/back-up.md: a cluster whose identity was lost works again with the saved Secret", async () => {
   const world = await createTestWorld({
     devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
   });

@@ -183,7 +183,7 @@ describe("the pages", () => {
   });
 
   test("replace the image that manifests/operator.yaml names", () => {
-    for (const page of ["docs/moving-from-rook.md", "docs/operating.md"]) {
+    for (const page of ["docs/moving-from-rook.md", "docs/operate/upgrade-the-operator.md"]) {
       const [, replaced = "no image"] = /sed "s\|([^|]+)\|image: REGISTRY/.exec(textOf(page)) ?? [];
       expect(textOf("manifests/operator.yaml").match(new RegExp(replaced, "g"))).toEqual([
         "image: jackdaw/operator:dev",

@@ -1,4 +1,4 @@
-// The gate for node updaters, as docs/operating.md shows it.
+// The gate for node updaters, as docs/operate/node-updaters.md shows it.
 import { readFileSync } from "node:fs";
 import { evaluate } from "@marcbachmann/cel-js";
 import { parse } from "yaml";
@@ -10,10 +10,14 @@ interface Updater {
 
 /** The `spec` in the page's block of YAML that contains this text. */
 function specWith(text: string): unknown {
-  const page = readFileSync(new URL("../../docs/operating.md", import.meta.url), "utf8");
+  const page = readFileSync(
+    new URL("../../docs/operate/node-updaters.md", import.meta.url),
+    "utf8",
+  );
   const blocks = [...page.matchAll(/```yaml\n([^`]+)```/g)].map(([, block = ""]) => block);
   const block = blocks.find((each) => each.includes(text));
-  if (block === undefined) throw new Error(`docs/operating.md has no YAML with ${text}`);
+  if (block === undefined)
+    throw new Error(`docs/operate/node-updaters.md has no YAML with ${text}`);
   return (parse(block) as { spec: unknown }).spec;
 }
 

@@ -21,12 +21,22 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Take a snapshot": "test/e2e/csi/quick-start.test.ts",
     "Remove everything": "test/e2e/csi/quick-start.test.ts",
   },
-  "docs/operating.md": {
+  "docs/operate/settings.md": {
     "Change a setting": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/operate/upgrade-ceph.md": {
     "Upgrade Ceph": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/operate/upgrade-the-operator.md": {
     "Upgrade the operator": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
+  },
+  "docs/operate/back-up.md": {
     "Back up": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/operate/check-the-cluster.md": {
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
+  },
+  "docs/operate/uninstall.md": {
     "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/shutdown.md": {

@@ -74,7 +74,7 @@ export async function startWitnesses(reader: Reader, disks: Disks, fields = {}):
     // PGs that split would pause the witnesses, at other times in each run
     osd_pool_default_pg_autoscale_mode: "off",
     osd_pool_default_pg_num: "8",
-    // as docs/operating.md advises for its gate
+    // as docs/operate/node-updaters.md advises for its gate
     bluestore_slow_ops_warn_lifetime: "120",
   };
   const cluster = await clusterForRook({ mons: 3, mgrs: 2, devices: disks, config });

@@ -85,7 +85,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: change a setting", async () => {
-    await reader.follow("docs/operating.md", "Change a setting");
+    await reader.follow("docs/operate/settings.md", "Change a setting");
 
     await eventually("Ceph has the option", async () =>
       expect(await ceph("config", "dump")).toContainEqual(
@@ -95,7 +95,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: update Ceph", async () => {
-    await reader.follow("docs/operating.md", "Upgrade Ceph", {
+    await reader.follow("docs/operate/upgrade-ceph.md", "Upgrade Ceph", {
       "v20.2.4": "v20.2",
       NEWER: "v20.2",
     });
@@ -113,7 +113,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
 
     // update-operator.test.ts has the other steps
     const [, , withFiles = "", rights = ""] = commandsOf(
-      "docs/operating.md",
+      "docs/operate/upgrade-the-operator.md",
       "Upgrade the operator",
     );
 
@@ -137,7 +137,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
       "emptyDir: {}",
     );
 
-    expect(await reader.follow("docs/operating.md", "Back up")).toMatch(
+    expect(await reader.follow("docs/operate/back-up.md", "Back up")).toMatch(
       /Saved cluster \S+ to \/backups\/rook-ceph-/,
     );
     await expect(reader.do("kubectl create -f rook-ceph-mon.json")).rejects.toThrow(
@@ -206,7 +206,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
 
   test("operating: open the dashboard", async () => {
     const [password = "", forward = ""] = (
-      commandsOf("docs/operating.md", "Open the dashboard")[0] ?? ""
+      commandsOf("docs/operate/check-the-cluster.md", "Open the dashboard")[0] ?? ""
     )
       .trimEnd()
       .split("\n");
@@ -235,13 +235,13 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
 
   test("operating: stop the operator, and remove everything", async () => {
     await reader.do(
-      inlineCommands("docs/operating.md", "kubectl").find((command) =>
+      inlineCommands("docs/operate/uninstall.md", "kubectl").find((command) =>
         command.includes(" scale "),
       ) ?? "false",
     );
     await operator.scale(1);
 
-    await reader.follow("docs/operating.md", "Stop or uninstall the operator");
+    await reader.follow("docs/operate/uninstall.md", "Stop or uninstall the operator");
 
     expect(await kubectl(["get", "crd", "-o", "name"])).not.toContain("ceph.rook.io");
     await expect(kubectl(["get", "namespace", namespace])).rejects.toThrow(/not found/);

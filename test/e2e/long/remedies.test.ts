@@ -103,7 +103,12 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
   });
 
   test("kubectl: those that show the cluster", async () => {
-    const commands = ["docs/operating.md", "docs/reference/alerts.md", "docs/reference/reasons.md"]
+    const commands = [
+      "docs/operate/check-the-cluster.md",
+      "docs/operate/uninstall.md",
+      "docs/reference/alerts.md",
+      "docs/reference/reasons.md",
+    ]
       .flatMap((page) => inlineCommands(page, "kubectl"))
       .filter((command) => / (?:get|describe|wait|exec) /.test(command));
     expect(commands.length).toBeGreaterThan(6);

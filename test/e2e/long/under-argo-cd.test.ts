@@ -162,7 +162,7 @@ describe("the documented Applications under Argo CD", () => {
       await namesOf("cephclusters,cephblockpools,cephfilesystems,cephobjectstores,storageclasses"),
     ).toEqual(["rook-ceph"]);
     const [destroyData = "", deleteCluster = ""] = commandsOf(
-      "docs/operating.md",
+      "docs/operate/uninstall.md",
       "Stop or uninstall the operator",
     );
     await reader.do(`${destroyData}\n${deleteCluster}`);

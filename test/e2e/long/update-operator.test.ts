@@ -77,7 +77,7 @@ test("the manual's update from the last release ends with the new operator, and 
   await symlink(join(top, "node_modules"), join(clone, "node_modules"));
   const commit = (await typeIn(clone, "git rev-parse --short=12 HEAD")).trim();
   const [build = "", apply = "", , , check = ""] = commandsOf(
-    "docs/operating.md",
+    "docs/operate/upgrade-the-operator.md",
     "Upgrade the operator",
   );
   // as in a user's shell, since the exit code of `status` is about the cluster

@@ -1,4 +1,4 @@
-// docs/operating.md, "Reboot, add or remove a node", with its gate for node updaters.
+// docs/operate/nodes.md, "Reboot a node", with its gate for node updaters.
 
 import { expect } from "@jest/globals";
 import { passesNodeGate } from "../../../support/node-gate.ts";

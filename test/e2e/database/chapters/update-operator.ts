@@ -1,4 +1,4 @@
-// docs/operating.md, "Upgrade the operator".
+// docs/operate/upgrade-the-operator.md, "Upgrade the operator".
 
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
@@ -40,7 +40,10 @@ export async function startWithRelease(reader: Reader): Promise<void> {
 
 /** Updates the operator of `startWithRelease`, goes back, and updates it again. */
 export async function updateOperator(reader: Reader): Promise<void> {
-  const [, , fromFiles = ""] = commandsOf("docs/operating.md", "Upgrade the operator");
+  const [, , fromFiles = ""] = commandsOf(
+    "docs/operate/upgrade-the-operator.md",
+    "Upgrade the operator",
+  );
   const apply = filledIn(fromFiles, ownImage);
   const change = (title: string, commands: string) =>
     observe(reader, title, () => restartingAllDaemons(() => reader.do(commands)));

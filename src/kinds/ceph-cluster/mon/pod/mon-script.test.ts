@@ -139,6 +139,30 @@ exec() { wait; echo "$@" >&3; }
   ]);
 });
 
+test("a mon that gets a new store in an existing cluster keeps the timeouts of the others", () => {
+  // the other mons have a quorum, and their monmap still has this mon
+  const withQuorum = `
+command exec 3>&2
+timeout() { return 0; }
+sleep() { :; }
+python3() { echo "\${@: -3}" >&3; }
+exec() { wait; echo "$@" >&3; }
+`;
+
+  expect(
+    start({
+      MON_HOST: "[v2:192.0.2.1:3300],[v2:192.0.2.2:3300],[v2:192.0.2.3:3300]",
+      MON_MEMBERS: "a,b,c",
+      MON_JOINING: "",
+      CLUSTER_EXISTS: "true",
+      MGR_MODULES: "",
+      MAKES_STORE: "yes",
+      ADMIN_SOCKET: "",
+      PROGRAMS: withQuorum,
+    }),
+  ).toBe("ceph-mon --id=a --mgr-initial-modules=");
+});
+
 test.each([
   ["an OSD is down", 'echo \'{"checks":{"OSD_DOWN":{}}}\'', "2 8 "],
   ["an MDS takes over", 'echo \'{"checks":{"FS_DEGRADED":{}}}\'', "2 8 "],

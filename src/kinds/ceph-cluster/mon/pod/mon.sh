@@ -71,8 +71,8 @@ else
     *",$MON_ID,"*/*) ;; # the others have a quorum, which shorter timeouts would only disturb
     */"$MON_MEMBERS",*)
       # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
-      # shorter timeouts
-      (
+      # shorter timeouts. In an existing cluster, this mon has only lost its store, and the others have the usual timeouts.
+      [ -n "${CLUSTER_EXISTS:-}" ] || (
         until short_timeouts set 2>/dev/null; do sleep 0.1; done
         sleep 60
         until short_timeouts unset; do sleep 1; done

@@ -12,6 +12,8 @@ export interface KnownMon {
   readonly address?: string;
   readonly port?: MonPort;
   readonly hostname?: string;
+  /** The address of its node in the ConfigMap; on the host network, that is the mon's own. */
+  readonly nodeAddress?: string;
 }
 
 /**
@@ -41,12 +43,14 @@ export function knownMons(
       served: clusterIpOf(services, id),
     });
     const port = written.get(id)?.port ?? (deployment && monPortOf(deployment));
-    const hostname = boundTo(deployment) ?? mapping.get(id);
+    const hostname = boundTo(deployment) ?? mapping.get(id)?.Hostname;
+    const nodeAddress = mapping.get(id)?.Address;
     return {
       id,
       ...(address === undefined ? {} : { address }),
       ...(port === undefined ? {} : { port }),
       ...(hostname === undefined ? {} : { hostname }),
+      ...(nodeAddress === undefined ? {} : { nodeAddress }),
     };
   });
 }
@@ -102,13 +106,19 @@ export function addressArgument(deployment: Deployment | undefined): string | un
   return args?.find((a) => a.startsWith("--public-addr="))?.slice("--public-addr=".length);
 }
 
-function nodeMapping(text: string | undefined): Map<string, string> {
+/** A mon's node, as the key `mapping` of the ConfigMap has it. */
+interface MappedNode {
+  readonly Hostname?: string;
+  readonly Address?: string;
+}
+
+function nodeMapping(text: string | undefined): Map<string, MappedNode> {
   const parsed = (parseJson(text ?? "{}") ?? {}) as {
-    node?: Record<string, { Hostname?: string } | null>;
+    node?: Record<string, MappedNode | null>;
   };
   return new Map(
     Object.entries(parsed.node ?? {}).flatMap(([id, node]) =>
-      node?.Hostname ? [[id, node.Hostname] as const] : [],
+      node?.Hostname ? [[id, node] as const] : [],
     ),
   );
 }

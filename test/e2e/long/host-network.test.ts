@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { monIpAnnotation } from "../../../src/daemons/names.ts";
 import type { Service } from "../../../src/kube/kinds.ts";
 import {
   ceph,
@@ -40,6 +41,19 @@ describe("mons on the host network, one on each node", () => {
   });
 
   afterAll(() => testCluster.down());
+
+  test("keep their addresses if their Deployments are deleted after their nodes got a mon-ip", async () => {
+    const before = await monMap();
+    for (const node of [1, 2, 3])
+      await kubectl(["annotate", "node", `node${node}`, `${monIpAnnotation}=198.18.101.${node}`]);
+
+    await deleteMonDeployments();
+
+    await expectMons(["a", "b", "c"], "nodes");
+    expect(await monMap()).toEqual(before);
+    await kubectl(["annotate", "nodes", "--all", `${monIpAnnotation}-`]);
+    await waitForReady();
+  });
 
   test("one that cannot come back leaves before another takes its address: no list ever has it twice", async () => {
     const node = await nodeOfMon("b");
@@ -109,6 +123,14 @@ interface OsdAddresses {
 const hostsOf = ({ addrvec }: Addresses) => [
   ...new Set(addrvec.map(({ addr }) => addr.replace(/:\d+$/, ""))),
 ];
+
+/** Returns when the Pods of the deleted Deployments are gone. */
+async function deleteMonDeployments(): Promise<void> {
+  const ofMons = ["-n", namespace, "-l", "app=rook-ceph-mon"];
+  const pods = (await kubectl(["get", "pods", ...ofMons, "-o", "name"])).trim().split("\n");
+  await kubectl(["delete", "deployments", ...ofMons]);
+  await kubectl(["wait", "-n", namespace, "--for=delete", "--timeout=90s", ...pods]);
+}
 
 async function setNetwork(network: object): Promise<void> {
   const patch = JSON.stringify({ spec: { network } });

@@ -223,6 +223,7 @@ export function monViews(input: {
         hasService: services.has(id),
         deployment,
         node,
+        mappedAddress: known.get(id)?.nodeAddress,
       });
       const otherNetwork = outdatedBy(asked, network);
       const outdated =

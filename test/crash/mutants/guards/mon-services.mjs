@@ -1,4 +1,5 @@
 const test = "src/kinds/ceph-cluster/mon/network/restored-services.test.ts";
+const createdAgain = "src/kinds/ceph-cluster/mon/network/created-again.test.ts";
 
 export const mutants = [
   {
@@ -45,5 +46,32 @@ export const mutants = [
     put: "ownership: false",
     test,
     named: "excluded from reconciliation",
+  },
+  {
+    name: "mon-network-by-first-address",
+    what: "a new annotation of its node puts a mon that is created again into the Pod network",
+    file: "src/kinds/ceph-cluster/mon/network/network.ts",
+    find: "nodeAddresses(node).includes(address)",
+    put: "nodeAddresses(node)[0] === address",
+    test: createdAgain,
+    named: "any address of its node",
+  },
+  {
+    name: "mon-network-by-node-alone",
+    what: "a mon is created again in the Pod network, because its Node no longer shows its address",
+    file: "src/kinds/ceph-cluster/mon/network/network.ts",
+    find: "address === mappedAddress",
+    put: "false",
+    test: createdAgain,
+    named: "was changed",
+  },
+  {
+    name: "mon-network-forgotten",
+    what: "the endpoints follow a node's annotation, and no longer show the network of its mon",
+    file: "src/kinds/ceph-cluster/mon/network/build-endpoints.ts",
+    find: "onHost.includes(id)",
+    put: "false",
+    test: createdAgain,
+    named: "was removed",
   },
 ];

@@ -41,6 +41,8 @@ export interface EndpointsFacts {
   readonly outOfQuorum: readonly string[];
   /** The nodes of the Kubernetes cluster. */
   readonly nodes: readonly Stored<Node>[];
+  /** Mons that are on the host network even if their Nodes no longer show their addresses. */
+  readonly onHost?: readonly string[];
 }
 
 /**
@@ -50,15 +52,15 @@ export interface EndpointsFacts {
 export function endpointsConfigMap(
   context: BuildContext,
   mons: readonly PlacedMon[],
-  { maxMonId, outOfQuorum, nodes }: EndpointsFacts,
+  { maxMonId, outOfQuorum, nodes, onHost = [] }: EndpointsFacts,
 ): ConfigMap {
-  const nodeOf = ({ hostname, address, zone }: PlacedMon) => {
+  const nodeOf = ({ id, hostname, address, zone }: PlacedMon) => {
     // as Rook records a mon without a fixed node
     if (hostname === undefined) return zone === undefined ? null : { zone };
     const node = nodes.find((each) => hostnameOf(each) === hostname);
     const addresses = nodeAddresses(node);
-    // Rook takes a mon for one on the host network if its address is this one
-    const ofNode = addresses.includes(address) ? address : addresses[0];
+    // like Rook, `networkOfMon` takes a mon for one on the host network if its address is this one
+    const ofNode = onHost.includes(id) || addresses.includes(address) ? address : addresses[0];
     return { Name: node?.metadata.name ?? hostname, Hostname: hostname, Address: ofNode, zone };
   };
   const mapping = { node: Object.fromEntries(mons.map((mon) => [mon.id, nodeOf(mon)])) };

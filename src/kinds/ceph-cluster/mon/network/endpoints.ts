@@ -57,6 +57,7 @@ export async function writeEndpoints(
     maxMonId,
     outOfQuorum,
     nodes: world.nodes,
+    onHost: plan.views.filter((mon) => mon.network?.onHost === true).map((mon) => mon.id),
   });
   const isRight =
     objects.endpoints !== undefined && isApplied(endpoints, objects.endpoints, applier);

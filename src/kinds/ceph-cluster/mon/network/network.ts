@@ -2,7 +2,7 @@ import type { NormalizedClusterSpec } from "../../../../api/ceph-cluster/default
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { type Deployment, familyOf, type IpFamily, type Node } from "../../../../kube/index.ts";
 import type { MonLocation } from "../placement/location.ts";
-import { nodeAddress } from "./node-address.ts";
+import { nodeAddresses } from "./node-address.ts";
 
 /**
  * The network in which a mon listens permanently: the host network or the Pod network behind a
@@ -26,25 +26,24 @@ export function askedNetwork({ network }: Pick<NormalizedClusterSpec, "network">
 }
 
 /**
- * The network of an existing mon, from its own objects: its address is that of its Service, or else
- * its Pod uses the host network. The address is in the monmap and never changes. Undefined if the
- * mon has no address yet.
+ * The network of an existing mon, whose address is in the monmap and never changes. A mon without a
+ * Service is on the host network if its Pod is, or if its address is or was one of its node.
+ * Undefined if the mon has no address yet.
  */
 export function networkOfMon(mon: {
   readonly address: string | undefined;
   readonly hasService: boolean;
   readonly deployment: Deployment | undefined;
   readonly node: Node | undefined;
+  /** The address of its node in the endpoints, which outlasts a change of the Node. */
+  readonly mappedAddress: string | undefined;
 }): MonNetwork | undefined {
-  const { address, hasService, deployment, node } = mon;
+  const { address, hasService, deployment, node, mappedAddress } = mon;
   if (address === undefined) return undefined;
   const family = familyOf(address);
   if (hasService) return { onHost: false, family };
-  const pod = deployment?.spec?.template.spec;
-  return {
-    onHost: pod === undefined ? nodeAddress(node, family) === address : pod.hostNetwork === true,
-    family,
-  };
+  const isOfNode = address === mappedAddress || nodeAddresses(node).includes(address);
+  return { onHost: isOfNode || deployment?.spec?.template.spec?.hostNetwork === true, family };
 }
 
 /** Undefined if the mon uses the requested network. */

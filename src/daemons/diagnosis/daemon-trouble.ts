@@ -69,16 +69,18 @@ export function deploymentTrouble(
 }
 
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {
-  if (scaled.by === "operator")
+  if (scaled.by === "operator" && deployment.metadata.labels?.["ceph_daemon_type"] === "mon")
     return {
       what: "is stopped to make room for its successor",
       since: undefined,
       help: "it is removed once that one is in quorum",
     };
-  const by = scaled.manager === undefined ? "" : ` by ${scaled.manager}`;
+  const { manager, since } =
+    scaled.by === "operator" ? { manager: "the operator", since: undefined } : scaled;
+  const by = manager === undefined ? "" : ` by ${manager}`;
   return {
     what: `is scaled to 0${by}`,
-    since: scaled.since,
+    since,
     help: [
       advise(
         "to start it",

@@ -1,6 +1,7 @@
 import type { DeviceSet } from "../../../api/ceph-cluster/device-sets.ts";
 import { type OsdMap, type OsdMapEntry, osdTree } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
+import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { Deployment, Job, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -95,11 +96,14 @@ export async function nodesBeingWiped(
     if (claims !== undefined || !isDestroyed) continue;
     const isBegunIn = (all: readonly Stored<Job>[]) =>
       begunRemovals(all).some((each) => each.uuid === uuid);
-    // the cache may lack the Job, or still have the Deployment, which goes before the Job
+    // The Deployment goes before the Job. A user may also have deleted the Job.
+    const isGoneOrStopped = (deployment: Deployment | undefined) =>
+      deployment === undefined || scaledDown(deployment)?.by === "operator";
+    // the cache may lack the Job, or still have the Deployment
     const isWiped =
       isBegunIn(jobs) ||
       isBegunIn(await live.list(Job, { namespace, labels: { app: apps.osdWipe } })) ||
-      (await live.get(Deployment, { namespace, name: names.osd(id) })) === undefined;
+      isGoneOrStopped(await live.get(Deployment, { namespace, name: names.osd(id) }));
     if (isWiped) hostnames.add(hostname);
   }
   return hostnames;

@@ -255,4 +255,22 @@ export const mutants = [
       "if False:",
     ],
   ]),
+  {
+    name: "migration-takes-a-stopped-osd",
+    what: "a migration begins with an OSD that a user has stopped, although copies are missing",
+    file: "src/kinds/ceph-cluster/osd/removal/step.ts",
+    find: 'scaledDown(deployment)?.by === "operator"',
+    put: "scaledDown(deployment) !== undefined",
+    test: "src/kinds/ceph-cluster/osd/removal/migration.test.ts",
+    named: "that a user has stopped",
+  },
+  {
+    name: "migration-loses-its-id",
+    what: "after the loss of its Job, a wiped disk gets a new OSD before its id is free",
+    file: "src/kinds/ceph-cluster/osd/reuse.ts",
+    find: 'scaledDown(deployment)?.by === "operator"',
+    put: "false",
+    test: "src/kinds/ceph-cluster/osd/removal/migration.test.ts",
+    named: "already wiped",
+  },
 ];

@@ -38,7 +38,7 @@ export function sayRemovals(world: World, { underWay, queued, waiting }: Removal
 
 function sayAwaited(world: World, [first]: Removals["waiting"]): string {
   if (world.isOverrideUnreadable === true) return "Ceph can read rook-config-override";
-  if (first === undefined) return "all OSDs are up and all PGs are clean";
+  if (first === undefined) return "all OSDs are up and in, and all PGs are clean";
   return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id}`;
 }
 

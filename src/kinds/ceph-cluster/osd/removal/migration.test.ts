@@ -1,6 +1,13 @@
 import { describe, expect, test } from "@jest/globals";
-import { namespace, osdWorld, patchSpec } from "../../../../../test/support/osd-world.ts";
+import {
+  namespace,
+  osdWorld,
+  patchSpec,
+  placedOsds,
+  readiness,
+} from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 import { ConfigMap, Deployment, Job } from "../../../../kube/kinds.ts";
 
@@ -68,6 +75,15 @@ describe("a migration", () => {
     expect(await begunBy(world, { ...encrypted, migration })).not.toContain("0");
   });
 
+  test("does not begin with an OSD that a user has stopped", async () => {
+    const world = await osdWorld(four, all);
+    const osd = { namespace, name: "rook-ceph-osd-0" };
+    await world.kube.mergePatch(Deployment, osd, { spec: { replicas: 0 } });
+    await world.clock.advance(5000);
+
+    expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
+  });
+
   test("does not begin without its confirmation", async () => {
     const world = await osdWorld(four, all);
 
@@ -93,5 +109,52 @@ describe("a migration", () => {
     });
 
     expect(await begunBy(world, { ...encrypted, migration })).toEqual([]);
+  });
+});
+
+describe("a migration whose Jobs a user deletes", () => {
+  const cluster = { namespace, name: "rook-ceph" };
+  type Stage = (world: TestWorld) => Promise<boolean>;
+  const wipeJob = (world: TestWorld) =>
+    world.kube.get(Job, { namespace, name: "rook-ceph-osd-wipe-0" });
+  const isStopped: Stage = async ({ kube }) =>
+    (await kube.get(Deployment, { namespace, name: "rook-ceph-osd-0" }))?.spec?.replicas === 0;
+
+  async function loseJobsAt(isReached: Stage): Promise<TestWorld> {
+    const world = await osdWorld(four, all);
+    const storage = { ...encrypted, migration };
+    await world.kube.mergePatch(CephCluster, cluster, { spec: { storage } });
+    for (let pass = 0; !(await isReached(world)); pass += 1) {
+      expect(pass).toBeLessThan(100);
+      await world.reconcile(cluster);
+      if (!(await isReached(world))) await world.clock.advance(1000);
+    }
+    for (const name of await world.names(Job))
+      await world.kube.delete(Job, { namespace, name }, { propagationPolicy: "Background" });
+    return world;
+  }
+
+  test.each<[string, Stage]>([
+    ["stopped", isStopped],
+    ["destroyed", async (world) => (await wipeJob(world))?.spec?.suspend === false],
+    ["wiped", async (world) => (await wipeJob(world))?.status?.succeeded === 1],
+  ])("goes on if its OSD is already %s", async (_, stage) => {
+    const world = await loseJobsAt(stage);
+    for (let round = 0; round < 8; round += 1) {
+      await world.clock.advance(60_000);
+      await world.settle();
+    }
+
+    const osds = await placedOsds(world);
+    expect(osds.map(({ id, isEncrypted }) => [id, isEncrypted])).toEqual(
+      [0, 1, 2, 3].map((id) => [id, true]),
+    );
+  });
+
+  test("says how to start the stopped OSD if the confirmation is gone too", async () => {
+    const world = await loseJobsAt(isStopped);
+    await patchSpec(world, { storage: { migration: null } });
+
+    expect(await readiness(world)).toContain("scale deployment rook-ceph-osd-0 --replicas=1");
   });
 });

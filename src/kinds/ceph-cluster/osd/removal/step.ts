@@ -13,6 +13,7 @@ import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
 import { hasEnded } from "../../../../daemons/pod/pods.ts";
+import { scaledDown } from "../../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import {
   createOnce,
@@ -100,9 +101,11 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
     isSound(world, input);
   // The successor of a migrated OSD could not start while Ceph cannot read the override.
   const mayBegin = isQuiet && world.isOverrideUnreadable !== true;
-  const migrating = due.filter(
-    ({ begun }, index) => begun !== undefined || (index === 0 && mayBegin),
-  );
+  const migrating = due.filter(({ begun, deployment }, index) => {
+    // The operator stops an OSD only to remove it. So that shows a migration whose Job is lost.
+    const hasBegun = begun !== undefined || scaledDown(deployment)?.by === "operator";
+    return hasBegun || (index === 0 && mayBegin);
+  });
   const underWay: Removal[] = [];
   for (const each of all) {
     const requested = migrating.includes(each) ? "migrate" : each.goal;

@@ -215,7 +215,7 @@ describe("the embedded cluster, with kubectl", () => {
   test("commands in sentences and tables of the pages are valid", async () => {
     const pages = [
       "docs/install.md",
-      "docs/troubleshooting.md",
+      "docs/troubleshoot/osds.md",
       "docs/moving-from-rook.md",
       "CHANGELOG.md",
       "docs/upgrades.md",

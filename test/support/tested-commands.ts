@@ -42,8 +42,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/shutdown.md": {
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // with mounted volumes: test/e2e/csi/shutdown.test.ts
   },
-  "docs/disks.md": {
+  "docs/disks/add.md": {
     "Select or add disks": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/disks/replace.md": {
     "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
     "If no other host can take the data": "test/e2e/database/chapters/replace-disk.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
@@ -114,7 +116,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/stretch-clusters.md": {
     "Create one": "test/e2e/long/stretch.test.ts",
   },
-  "docs/disasters.md": {
+  "docs/recover/prevent-a-deletion.md": {
     "Prevent a deletion": "test/e2e/long/protection.test.ts",
   },
   "docs/install.md": {
@@ -148,7 +150,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Connect: "test/e2e/long/external.test.ts",
     Disconnect: "test/e2e/csi/external-cluster.test.ts",
   },
-  "docs/troubleshooting.md": {
+  "docs/troubleshoot/mons.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",
   },
   "docs/moving-from-rook.md": {

@@ -107,17 +107,17 @@ test("the search finds the code of a problem, and of a health check", () =>
   }));
 
 for (const [words, section] of [
-  ["CrashLoopBackOff", "troubleshooting.html#a-pod-is-in-crashloopbackoff"],
+  ["CrashLoopBackOff", "troubleshoot/pods.html#a-pod-is-in-crashloopbackoff"],
   ["resize PVC", "volumes.html#resize-a-pvc"],
   ["how do I expand my claims", "volumes.html#resize-a-pvc"],
   ["upgrade", "operate/upgrade-ceph.html#upgrade-ceph"],
   ["rook ceph dashboard", "operate/check-the-cluster.html#open-the-dashboard"],
   ["restart node", "operate/nodes.html#reboot-a-node"],
-  ["remove osd", "disks.html#replace-or-remove-an-osd"],
+  ["remove osd", "disks/replace.html#replace-or-remove-an-osd"],
   ["uninstall", "operate/uninstall.html#stop-or-uninstall-the-operator"],
   ["tear down", "operate/uninstall.html#stop-or-uninstall-the-operator"],
   ["S3", "object-storage.html#s3-object-storage"],
-  ["monitor died", "troubleshooting.html#one-mon-is-down"],
+  ["monitor died", "troubleshoot/mons.html#one-mon-is-down"],
   ["monitoring", "monitoring.html#monitoring-with-prometheus-and-grafana"],
   ["PVC isn't bound", "volume-problems.html#a-pvc-is-stuck-in-pending-and-is-not-bound"],
   ["create storage class", "volumes.html#create-a-storageclass"],

@@ -173,7 +173,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     const node =
       tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)
         ?.name ?? "no node has osd.1";
-    const [empty = "", remove = ""] = commandsOf("docs/disks.md", "Remove an OSD by hand");
+    const [empty = "", remove = ""] = commandsOf("docs/disks/replace.md", "Remove an OSD by hand");
 
     await eventually("the OSD is safe to destroy", () => reader.do(empty), { seconds: 120 });
     const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-1");

@@ -4,7 +4,7 @@ import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { commandsOf } from "../support/reader.ts";
 import { top } from "../support/test-cluster.ts";
 
-const [override = ""] = commandsOf("docs/disasters.md", "Prevent a deletion");
+const [override = ""] = commandsOf("docs/recover/prevent-a-deletion.md", "Prevent a deletion");
 const crds = [
   "crd/cephclusters.ceph.rook.io",
   "crd/cephblockpools.ceph.rook.io",

@@ -72,7 +72,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       kubectl create namespace ${second}
       kubectl -n ${namespace} exec deploy/rook-ceph-operator -- rook rights ${second} | kubectl apply -f -`);
     await applyCeph(second, "CephCluster", clusterName, spec);
-    await follow("docs/disks.md", ["Select or add disks"]);
+    await follow("docs/disks/add.md", ["Select or add disks"]);
     await whenReady(second, "cephcluster", clusterName, 300);
   }, timeout);
 
@@ -84,7 +84,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "a disk is replaced",
     async () => {
-      const [annotate = "", inspect = ""] = commandsOf("docs/disks.md", "Replace or remove an OSD");
+      const [annotate = "", inspect = ""] = commandsOf(
+        "docs/disks/replace.md",
+        "Replace or remove an OSD",
+      );
       await reader.do(annotate);
       const wipedDisk = async () => {
         const message = (await readCephCluster()).status?.message ?? "";

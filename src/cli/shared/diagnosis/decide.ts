@@ -23,7 +23,7 @@ import { uncheckedVolumes } from "./problems/gone-volumes.ts";
 import { withSuspects } from "./problems/network.ts";
 
 /**
- * All that `jackdaw status` says; `--output json` prints it, and docs/troubleshooting.md describes
+ * All that `jackdaw status` says; `--output json` prints it, and docs/troubleshoot/status.md describes
  * it.
  */
 export interface Status extends Figures {

@@ -1,4 +1,4 @@
-// docs/disks.md, "Replace or remove an OSD", and docs/volumes.md, "Resize a PVC".
+// docs/disks/replace.md, "Replace or remove an OSD", and docs/volumes.md, "Resize a PVC".
 
 import { expect } from "@jest/globals";
 import { clusterFindings, clusterName } from "../../support/ceph-cluster.ts";
@@ -12,7 +12,7 @@ import { expectNoFailedWrite, expectNothingLost, expectUneventful, observe } fro
 import { diskSize } from "../cluster.ts";
 import { patiently, whenStatusNames } from "../status.ts";
 
-const page = "docs/disks.md";
+const page = "docs/disks/replace.md";
 const get = (objects: readonly string[], path: string) =>
   kubectl(["get", "-n", namespace, ...objects, `--output=jsonpath={${path}}`]);
 

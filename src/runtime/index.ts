@@ -106,7 +106,7 @@ export {
 } from "./pass/finalizers.ts";
 export { controllerOf, controllerReference } from "./pass/owners.ts";
 export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
-export { patchStatus } from "./pass/status.ts";
+export { mergeStatus, patchStatus } from "./pass/status.ts";
 export { buildCrd, type CrdParts, type PrinterColumn } from "./program/crd.ts";
 export { describeOperator, type ManifestOptions, manifestsOf } from "./program/manifests.ts";
 export { defineOperator, type Operator } from "./program/operator.ts";

@@ -66,7 +66,31 @@ const remove: Workload<Servers> = {
   check: ({ user }) => expect([...user.list(Ensure), ...user.list(Job)]).toEqual([]),
 };
 
-crashTest({ ...scenario, workloads: [create, commit, remove] });
+/** A second writer of the status: it adds its own condition to each Image. */
+function approve({ user }: World<Servers>): void {
+  for (const image of user.list(Image)) {
+    const conditions = [...(image.status?.conditions ?? []), { type: "Approved", status: "True" }];
+    user.setStatus(Image, image, { ...image.status, conditions });
+  }
+}
+
+const approved: Workload<Servers> = {
+  name: "second-writer",
+  before: create.act,
+  act: (world) => {
+    world.user.change(Image, app, (now) => ({ ...now, spec: { ...now.spec, branch: "next" } }));
+    // a slow answer of Git takes 20 s, so the approval then comes in the middle of a pass
+    world.clock.after(12_000, () => approve(world));
+  },
+  check: (world) => {
+    hasPushed(world, first);
+    expect(isConditionTrue(world.user.list(Image)[0], "Approved")).toBe(true);
+  },
+  // not wipeStatus, which would itself remove the approval
+  underFaults: ["read:slow", "write:conflict", "write:pause", "watch:freeze", "twoOperators"],
+};
+
+crashTest({ ...scenario, workloads: [create, commit, approved, remove] });
 
 describe("a seeded fault is caught", () => {
   const problems = <T extends KubeObject>(

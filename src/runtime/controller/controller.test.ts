@@ -156,6 +156,32 @@ describe("a controller", () => {
     ).toBe(2);
   });
 
+  test("keeps the object's interval after a terminal error", async () => {
+    const { clock, controller, passes } = setUp(
+      () => Promise.reject(new TerminalError("no zone")),
+      {
+        intervalFor: () => 60_000,
+      },
+    );
+    controller.enqueue(one);
+    await clock.advance(120_000);
+    expect(passes).toEqual(["0 ns/one", "60000 ns/one", "120000 ns/one"]);
+  });
+
+  test("does not retry after a terminal error if the spec gives no interval either", async () => {
+    const { clock, controller, passes } = setUp(
+      () => Promise.reject(new TerminalError("invalid")),
+      {
+        intervalFor: () => {
+          throw new RangeError("not a duration");
+        },
+      },
+    );
+    controller.enqueue(one);
+    await clock.advance(120_000);
+    expect(passes).toEqual(["0 ns/one"]);
+  });
+
   test("catches and counts bugs in the program, even if they are thrown synchronously", async () => {
     const { clock, controller, passes, metric } = setUp(() => {
       throw new TypeError("undefined is not a function");

@@ -20,8 +20,9 @@ export interface ControllerOptions {
   /** Which changes trigger which requests. */
   triggers: readonly Trigger[];
   /**
-   * Called after each successful pass: after how many milliseconds to reconcile again for changes
-   * that no watch reports; undefined for never. Any earlier trigger replaces this timer.
+   * Called after each pass that succeeds or throws a `TerminalError`: after how many milliseconds
+   * to reconcile again for changes that no watch reports; undefined for never. Any earlier trigger
+   * replaces this timer.
    */
   intervalFor?: (request: Request) => number | undefined | Promise<number | undefined>;
   /**
@@ -136,6 +137,17 @@ export function createController(options: ControllerOptions): Controller {
     };
   };
 
+  /** The cause of a terminal error may be in another system, which only the interval looks at. */
+  const keepInterval = async (request: Request): Promise<void> => {
+    try {
+      const interval = (await intervalFor?.(request)) ?? 0;
+      if (interval > 0) queue.addAfter(keyOf(request), interval);
+    } catch (error) {
+      // an invalid spec may have no interval either
+      log.warn("Failed to find the interval", { ...request, error });
+    }
+  };
+
   const work = async (abort: AbortSignal): Promise<void> => {
     for (let key = await queue.take(); key !== undefined; key = await queue.take()) {
       const request = requestOf(key);
@@ -154,6 +166,7 @@ export function createController(options: ControllerOptions): Controller {
         },
       });
       settle({ queue, metrics, log }, key, outcome, monotonicMs(clock) - startedAt);
+      if (outcome.type === "terminal") await keepInterval(request);
       metrics.idle();
       queue.done(key);
     }

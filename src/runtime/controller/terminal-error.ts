@@ -1,6 +1,6 @@
 /**
  * A reconciler throws this for an error that a retry cannot fix. The error is counted and logged,
- * and the object is not reconciled again before the next trigger.
+ * and the object is not reconciled again before the next trigger, such as its interval.
  *
  * @example
  * if (object.data?.["source"] === undefined) throw new TerminalError("The ConfigMap names no source");

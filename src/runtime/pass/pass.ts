@@ -15,7 +15,7 @@ import { isResource } from "../program/resource.ts";
 import { type Children, childrenOf } from "./children.ts";
 import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
 import { addFinalizer, hasFinalizer, removeFinalizer } from "./finalizers.ts";
-import { patchStatus } from "./status.ts";
+import { mergeStatus } from "./status.ts";
 
 /** A condition to set. The runtime adds `observedGeneration` and `lastTransitionTime`. */
 export interface ConditionInput {
@@ -52,7 +52,7 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
   ) => Promise<Stored<O>[]>;
   /**
    * Sets fields of the status. The status is written once, when the pass ends or fails, and only if
-   * it has changed.
+   * it has changed. What other clients have written to it meanwhile stays.
    */
   readonly setStatus: (fields: StatusInput<T>) => void;
   /** Sets a condition, in the same write. */
@@ -207,8 +207,10 @@ async function runPass<T extends KubeObject>(
   const write = async (): Promise<void> => {
     const wanted = withConditions(status, updates.values(), clock.now());
     if ((signal.aborted && !isOutOfTime(signal)) || isSameJson(seen ?? {}, wanted)) return;
-    writing.set(uid, wanted);
-    await patchStatus(deps, kind as Kind, object, wanted).finally(() => writing.delete(uid));
+    const onSend = (sent: object) => void writing.set(uid, sent);
+    await mergeStatus(deps, kind as Kind, object, wanted, onSend).finally(() =>
+      writing.delete(uid),
+    );
   };
   let result: Result;
   try {

@@ -96,4 +96,13 @@ export const mutants = [
     workload: "create-3-mons",
     plan: "write:apiRestart",
   },
+  {
+    name: "terminal-error-ends-the-interval",
+    what: "after a terminal error, no periodic pass follows",
+    file: "src/runtime/controller/controller.ts",
+    find: "await keepInterval(request);",
+    put: "void keepInterval;",
+    test: "src/runtime/controller/controller.test.ts",
+    named: "interval after a terminal error",
+  },
 ];

@@ -1,0 +1,31 @@
+import { inFile } from "../in-file.mjs";
+
+const passes = "src/runtime/pass/other-writers.test.ts";
+
+/** The guards of what other clients write to a status. */
+export const mutants = [
+  ...inFile("src/runtime/pass/rebase-status.ts", "src/examples/images/crash.test.ts", [
+    [
+      "status-merge-undoes-others",
+      "second-writer",
+      "isSameJson(seen, wanted) ? newest : wanted",
+      "wanted",
+    ],
+  ]),
+  ...inFile("src/runtime/pass/rebase-status.ts", passes, [
+    ["status-merge-takes-a-field", "both extend", "throw conflictAt(path);", "return wanted;"],
+  ]),
+  ...inFile("src/runtime/pass/rebase-status.ts", "src/runtime/pass/status.test.ts", [
+    ["status-merge-takes-a-condition", "writes nothing", "if (isContested(ofType))", "if (false)"],
+  ]),
+  ...inFile("src/runtime/pass/status.ts", passes, [
+    [
+      "status-merge-has-no-lock",
+      "its condition stays",
+      "{ metadata: { uid, resourceVersion }, status }",
+      "{ metadata: { uid }, status }",
+    ],
+    ["status-merge-starves", "a busy object", "mostAttempts = 4", "mostAttempts = 1"],
+    ["status-merge-hides-a-change", "a further pass", "throw conflict;", "return true;"],
+  ]),
+];

@@ -31,7 +31,7 @@ const jobs = workflows.flatMap((workflow) =>
   })),
 );
 
-/** The images that are named by a tag, and not by a digest. docs/limits.md lists them. */
+/** The images that are named by a tag, and not by a digest. docs/design/testing.md lists them. */
 const unpinnedImages = ["debian", "node", "quay.io/ceph/ceph"];
 
 // `make test` says so if the program is missing

@@ -1,6 +1,6 @@
 // `make bench`: runs Jackdaw and other operators of Rook's API in turns, each time on a new
-// cluster, and prints the medians and their ratios. It judges nothing. docs/performance.md explains
-// OTHERS, ONLY, OPTIONS and RUNS.
+// cluster, and prints the medians and their ratios. It judges nothing. docs/design/measurements.md
+// explains OTHERS, ONLY, OPTIONS and RUNS.
 
 import { join } from "node:path";
 import { kubectl } from "../e2e/support/kubectl.ts";

@@ -37,6 +37,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/uninstall.md": {
+    "What the charts leave": "test/e2e/charts.test.ts",
     "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/shutdown.md": {
@@ -50,7 +51,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "If no other host can take the data": "test/e2e/database/chapters/replace-disk.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
-  "docs/fast-volumes.md": { "Find the busy claim": "test/e2e/csi/busy-claim.test.ts" },
+  "docs/fast-volumes.md": { "Find the busy PVC": "test/e2e/csi/busy-claim.test.ts" },
   "docs/get-space-back.md": {
     "If the cluster is full": "test/e2e/csi/space.test.ts",
     "Set the limit back": "test/e2e/csi/space.test.ts",
@@ -143,7 +144,6 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/charts.md": {
     "Helm charts": "test/e2e/charts.test.ts",
     "Suspend Argo CD": "test/e2e/long/under-argo-cd.test.ts",
-    Uninstall: "test/e2e/charts.test.ts",
   },
   "docs/external-clusters.md": {
     "Connect to Proxmox or cephadm": "test/e2e/csi/external-cluster.test.ts",
@@ -181,8 +181,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "The addresses of a node": "test/e2e/database/chapters/lose-power.ts",
   },
   "docs/volume-backups.md": {
-    "Save a claim": "test/e2e/database/volsync.ts",
-    "Restore a claim": "test/e2e/database/volsync.ts",
+    "Save a PVC": "test/e2e/database/volsync.ts",
+    "Restore a PVC": "test/e2e/database/volsync.ts",
   },
   "docs/reference/settings.md": {
     "Settings in a ConfigMap": "test/e2e/long/plugin.test.ts",

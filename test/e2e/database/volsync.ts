@@ -82,7 +82,7 @@ const remove = (object: string) =>
 
 /** Saves a claim from a new snapshot. Only the Secret and the backup in the bucket remain. */
 export async function saveClaim(claim: string): Promise<void> {
-  await runMover("Save a claim", {
+  await runMover("Save a PVC", {
     "sourcePVC: block": `sourcePVC: ${claim}`,
     "https://s3.example.com/backups/block": `${outsideBucket.endpoint}/backups/${claim}`,
     ": ACCESS_KEY": `: ${outsideBucket.accessKey}`,
@@ -93,6 +93,6 @@ export async function saveClaim(claim: string): Promise<void> {
 
 /** Fills an empty claim, which no Pod may use, with what `saveClaim` has saved last. */
 export async function restoreClaim(claim: string): Promise<void> {
-  await runMover("Restore a claim", { "destinationPVC: restored": `destinationPVC: ${claim}` });
+  await runMover("Restore a PVC", { "destinationPVC: restored": `destinationPVC: ${claim}` });
   await remove("replicationdestination/restored");
 }

@@ -134,8 +134,9 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     expect((await left()).map(({ kind }) => kind)).toContain("RoleBinding");
 
     const command =
-      inlineCommands("docs/charts.md", "kubectl").find((each) => each.includes(" delete ")) ??
-      "false";
+      inlineCommands("docs/operate/uninstall.md", "kubectl").find((each) =>
+        each.includes(" delete "),
+      ) ?? "false";
     await reader.do(filledIn(command, { NAMESPACE: "other" }));
 
     expect((await left()).map(({ metadata }) => metadata.name)).toEqual(["default"]);

@@ -166,7 +166,7 @@ describe("the documented Applications under Argo CD", () => {
       "Stop or uninstall the operator",
     );
     await reader.do(`${destroyData}\n${deleteCluster}`);
-    await reader.follow("docs/charts.md", "Uninstall");
+    await reader.follow("docs/operate/uninstall.md", "What the charts leave");
     await argo.confirmDeletion("rook-ceph");
 
     await eventually("no daemon or driver is left", async () =>

@@ -33,8 +33,8 @@ export interface Uses {
   /** The namespaces of the other CephClusters with volumes there. */
   readonly otherClusters: readonly string[];
   /**
-   * Claims as `namespace/name`, and other volumes as `namespace/pod/name`, that no fence of the
-   * operator protects.
+   * Claims as `namespace/name`, and other volumes as `namespace/pod/name`, that the node may write
+   * to, and that no fence of the operator protects.
    */
   readonly unfenced: readonly string[];
 }
@@ -76,12 +76,21 @@ export function usesOf(
 ): Uses {
   const { volumes, profiles, clusters } = storage;
   const pods = storage.pods.filter((pod) => !hasEnded(pod));
-  const found = [
-    ...pods
-      .flatMap(claimsOf)
-      .map(({ path }) => ({ name: path, volumes: withClaim(volumes, path).filter(isCurrent) })),
-    ...attachedOf(node).map((name) => ({ name, volumes: withNameOnNodes(volumes, name) })),
-  ];
+  const claims = pods.flatMap((pod) =>
+    claimsOf(pod).map(({ path, alias }) => ({
+      name: path,
+      volumes: withClaim(volumes, path).filter(isCurrent),
+      mayWrite: !onlyReads(pod, alias),
+    })),
+  );
+  const claimed = new Set(claims.flatMap((each) => each.volumes));
+  const attachments = attachedOf(node).map((name) => {
+    const attached = withNameOnNodes(volumes, name);
+    // only a Pod says how a volume is used
+    return { name, volumes: attached, mayWrite: !attached.some((each) => claimed.has(each)) };
+  });
+  const found = [...claims, ...attachments];
+  const writable = found.filter(({ mayWrite }) => mayWrite);
   const used = [...new Set(found.flatMap((each) => each.volumes))];
   // the clients of NFS and NVMe-oF talk to a gateway, which no blocklist stops
   const clusterOf = (volume: PersistentVolume) =>
@@ -90,8 +99,9 @@ export function usesOf(
       : undefined;
   const others = nodes.filter(({ metadata }) => metadata.name !== node.metadata.name);
   const unfenced = [
-    ...found.flatMap((each) => (each.volumes.length === 0 ? each.name : [])),
-    ...used
+    ...writable.flatMap((each) => (each.volumes.length === 0 ? each.name : [])),
+    ...writable
+      .flatMap((each) => each.volumes)
       .filter((volume) => clusterOf(volume) === undefined && !staysOn(node, volume, others))
       .map(sayVolume),
     ...pods.flatMap(networkVolumesOf),
@@ -132,11 +142,30 @@ function staysOn(node: Stored<Node>, { spec }: PersistentVolume, others: readonl
 }
 
 /** Those that a Pod has without a claim. A type that Kubernetes adds later counts, too. */
-function networkVolumesOf({ metadata, spec }: Stored<Pod>): string[] {
+function networkVolumesOf(pod: Stored<Pod>): string[] {
+  const { metadata, spec } = pod;
   return (spec?.volumes ?? []).flatMap((volume) => {
     const isClaim = (volume.persistentVolumeClaim ?? volume.ephemeral) !== undefined;
-    const isReadOnly = Object.values(volume).some((source) => Object(source).readOnly === true);
+    const isReadOnly = onlyReads(pod, volume.name);
     const isHarmless = harmless.some((type) => volume[type] !== undefined) || isReadOnly;
     return isClaim || isHarmless ? [] : `${metadata.namespace}/${metadata.name}/${volume.name}`;
   });
+}
+
+/**
+ * Whether the Pod has `readOnly` in the source of this volume, or in all of its mounts. The kubelet
+ * does not enforce an access mode, so the PersistentVolume proves nothing.
+ */
+function onlyReads({ spec }: Pod, volumeName: string): boolean {
+  const isOfVolume = ({ name }: { readonly name: string }) => name === volumeName;
+  const sources = Object.values(spec?.volumes?.find(isOfVolume) ?? {});
+  if (sources.some((source) => Object(source).readOnly === true)) return true;
+  const containers = [
+    ...(spec?.initContainers ?? []),
+    ...(spec?.containers ?? []),
+    ...(spec?.ephemeralContainers ?? []),
+  ];
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts.filter(isOfVolume));
+  // a raw block volume has no mounts
+  return mounts.length > 0 && mounts.every(({ readOnly }) => readOnly === true);
 }

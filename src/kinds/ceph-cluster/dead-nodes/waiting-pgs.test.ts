@@ -31,14 +31,14 @@ async function sceneWith(settings: Readonly<Record<string, string>> = {}) {
       if (prefix === "pg dump_stuck") throw new CephError("timedOut", prefix, "no answer");
     });
   /** Ceph reports the PG of this pool as peering for two minutes. */
-  const letPeer = (name: string) => {
+  const letPeer = (name: string, state = "peering") => {
     const until = world.clock.now() + 2 * minute;
     const id = world.ceph.state()?.pools.find(({ pool_name }) => pool_name === name)?.pool;
     world.ceph.surround(async ({ prefix }, run) => {
       if (world.clock.now() >= until) return run();
       if (prefix === "status")
         return JSON.parse(JSON.stringify(run()).replace('"active+', '"peering+')) as unknown;
-      const stuck = { stuck_pg_stats: [{ pgid: `${id}.0`, state: "peering" }] };
+      const stuck = { stuck_pg_stats: [{ pgid: `${id}.0`, state }] };
       return prefix === "pg dump_stuck" ? stuck : run();
     });
   };
@@ -128,5 +128,29 @@ describe("in an otherwise whole cluster, a silent node with an OSD", () => {
     await pass();
 
     expect(state()).toEqual(isFenced);
+  });
+});
+
+describe("a pool with more copies than hosts", () => {
+  test("holds no fence if it could never serve", async () => {
+    const { state, cutOff } = await sceneWith({ size: "6", min_size: "5" });
+    await cutOff();
+
+    expect(state()).toEqual(isFenced);
+  });
+
+  test("holds the fence if it serves with all hosts", async () => {
+    const { state, cutOff } = await sceneWith({ size: "6", min_size: "3" });
+    await cutOff();
+
+    expect(state()).toEqual(free);
+  });
+
+  test("holds the fence if its PGs are remapped", async () => {
+    const { state, letPeer, cutOff } = await sceneWith({ size: "6", min_size: "5" });
+    letPeer("images", "remapped+peering");
+    await cutOff();
+
+    expect(state()).toEqual(free);
   });
 });

@@ -5,7 +5,7 @@ import type { CrushMap, CrushRule } from "../../../ceph/commands/crush.ts";
 import { failureDomainOf, splitRoot, walkerOf } from "../../../ceph/commands/crush-map.ts";
 import type { OsdMap, OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import { idOfPool, type PoolDetail, poolOfMgrs } from "../../../ceph/commands/pool.ts";
-import { isPlain } from "../../../pools/crush-places.ts";
+import { countDomains, isPlain, placesOf } from "../../../pools/crush-places.ts";
 import type { PgView } from "./lost-node.ts";
 
 /** Inactive PGs of `pools` may be waiting for the node's `osds`. No pools: no mgr has answered. */
@@ -23,6 +23,7 @@ export const othersDown = (osds: readonly number[], osdMap: OsdMap): OsdMapEntry
  * Whether PGs may be waiting for the OSDs of a silent node because of a second fault. The loss of
  * one node alone must not prevent its fence. So an inactive pool counts only if it can use these
  * OSDs, has several copies, and either should serve without the node, or may lack another OSD too.
+ * A pool that could not serve with all OSDs does not count.
  */
 export function waitingPgs(
   osds: readonly number[],
@@ -42,6 +43,11 @@ export function waitingPgs(
     if (rule === undefined) return true;
     const lostCopies = domainsWith(osds, rule, crush);
     if (lostCopies === 0 || pool.size === 1) return false;
+    // a remapped PG may have served from the OSDs of an earlier rule
+    const isRemapped = inactive.some(
+      ({ pgid, state }) => pgid.startsWith(`${idOfPool(pool)}.`) && state.includes("remapped"),
+    );
+    if (lacksDomains(pool, rule, crush) && !isRemapped) return false;
     // Ceph gives its own pool three copies, also on two nodes
     const isSpread = isPlain(rule) && pool.pool_name !== poolOfMgrs;
     const shouldServe = isSpread && pool.size - lostCopies >= pool.min_size;
@@ -52,6 +58,12 @@ export function waitingPgs(
     .filter((pool) => ids.has(idOfPool(pool)) && mayWait(pool))
     .map(({ pool_name }) => pool_name);
   return pools.length > 0 ? { type: "waitingPgs", osds, pools } : undefined;
+}
+
+/** Whether the rule has too few failure domains for `min_size`, also with the OSDs that are down. */
+function lacksDomains({ min_size }: PoolDetail, rule: CrushRule, crush: CrushMap): boolean {
+  const places = isPlain(rule) ? placesOf(rule) : undefined;
+  return places !== undefined && countDomains(crush, places) < min_size;
 }
 
 /** In how many of its failure domains a rule can choose one of these OSDs. */

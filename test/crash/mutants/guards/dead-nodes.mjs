@@ -364,6 +364,27 @@ export const mutants = [
       "",
       "without a claim",
     ],
+    [
+      "reader-hides-writer",
+      "one read-only mount answers for all",
+      "mounts.every(",
+      "mounts.some(",
+      "an init container writes",
+    ],
+    [
+      "reader-without-mounts",
+      "a raw block volume counts as read-only",
+      "mounts.length > 0 && ",
+      "",
+      "foreign raw block",
+    ],
+    [
+      "reader-without-pod",
+      "an attached volume without a Pod counts as read-only",
+      "!attached.some((each) => claimed.has(each))",
+      "false",
+      "whose Pod is gone",
+    ],
   ]),
   ...inFile("step.ts", whole, [
     [

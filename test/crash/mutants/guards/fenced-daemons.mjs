@@ -11,6 +11,9 @@ export const mutants = [
   ]),
   ...inFile(`${folder}/waiting-pgs.ts`, waiting, [
     ["fence-pgs-unknown", "no mgr answers", "down.length > 0", "false"],
+    ["fence-hosts-ignored", "could never serve", "< min_size", "< 0"],
+    ["fence-hosts-just-enough", "serves with all hosts", "< min_size", "<= min_size"],
+    ["fence-hosts-of-earlier-rule", "are remapped", " && !isRemapped", ""],
     ["fence-pgs-need-down-osd", "have peered", "shouldServe || ", ""],
     ["fence-pgs-need-spare-copy", "2 copies", " || domainsWith(missing, rule, crush) > 0", ""],
   ]),

@@ -5,7 +5,10 @@ import { filesystemIn, fsDump, newFilesystem, setFilesystem } from "../../src/ce
 import { mdsOkToStop } from "../../src/ceph/commands/mds.ts";
 import { createPool } from "../../src/ceph/commands/pool.ts";
 import { loansOf } from "../../src/kinds/ceph-filesystem/loans.ts";
+import type { World } from "../../src/kinds/ceph-filesystem/observe.ts";
 import { ensureRanks } from "../../src/kinds/ceph-filesystem/ranks.ts";
+import { removeFilesystemOf } from "../../src/kinds/ceph-filesystem/remove.ts";
+import type { Act } from "../../src/reconcile/pass/pass.ts";
 import { exampleFilesystem } from "../support/example-filesystem.ts";
 import { mdsPlaces, placesAtHome, swappedPlaces } from "../support/mds-places.ts";
 import { stored } from "../support/stored.ts";
@@ -35,6 +38,12 @@ export function mdsPlacesContract(subject: () => MdsSubject): void {
     checkLoan(subject()));
   test("a new file system takes the youngest standby whose file system did not exist", () =>
     checkFirstRank(subject()));
+  test("a file system that the operator has preserved takes no MDS of another one", () =>
+    checkPreserved(subject()));
+  test("without its flag it takes one, until it has the flag and was failed", () =>
+    checkTaken(subject()));
+  test("despite its flag it takes an MDS whose file system does not exist", () =>
+    start(subject(), "fourth-a", "active in myfs"));
 }
 
 const reach = (subject: MdsSubject, places: Record<string, string>) =>
@@ -167,4 +176,38 @@ async function checkFirstRank(subject: MdsSubject): Promise<void> {
   });
 
   await reach(subject, { "third-a": "active in third", "fourth-a": "standby" });
+}
+
+/** Runs the operator's removal of a preserved myfs, of which Kubernetes has nothing left. */
+function preserve({ ceph }: MdsSubject) {
+  const spec = { ...exampleFilesystem.spec, preserveFilesystemOnDelete: true };
+  const object = stored({ ...exampleFilesystem, spec });
+  const world = { object, name: "myfs", owner: object.metadata, cluster: { spec: {} }, ceph: {} };
+  const empty = { get: async () => undefined, list: async () => [] };
+  const act = { ceph, kube: empty, live: empty, record: () => {} };
+  return removeFilesystemOf(world as unknown as World, act as unknown as Act);
+}
+
+async function checkPreserved(subject: MdsSubject): Promise<void> {
+  for (const mds of ["fourth-a", "myfs-b", "myfs-a"]) await stop(subject, mds);
+
+  expect(await preserve(subject)).toMatchObject({ state: "done" });
+
+  await stop(subject, "other-a");
+  await start(subject, "other-a", "active in other");
+}
+
+async function checkTaken(subject: MdsSubject): Promise<void> {
+  const { ceph } = subject;
+  await setFilesystem(ceph, "myfs", "refuse_standby_for_another_fs", false);
+  await stop(subject, "other-a");
+  await start(subject, "other-a", "active in myfs");
+
+  await setFilesystem(ceph, "myfs", "refuse_standby_for_another_fs", true);
+  await subject.wait(twoRounds);
+  expect(await mdsPlaces(ceph)).toMatchObject({ "other-a": "active in myfs" });
+  await ceph.command({ prefix: "fs fail", fs_name: "myfs" });
+  await ceph.command({ prefix: "fs set", fs_name: "myfs", var: "joinable", val: "true" });
+
+  await reach(subject, { "other-a": "active in other" });
 }

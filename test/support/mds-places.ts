@@ -1,5 +1,7 @@
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { fsDump } from "../../src/ceph/commands/fs.ts";
+import { Deployment } from "../../src/kube/index.ts";
+import type { TestWorld } from "./test-world.ts";
 
 /** What each MDS does, by its name: `standby`, or `active in myfs`. */
 export async function mdsPlaces(ceph: Ceph): Promise<Record<string, string>> {
@@ -28,3 +30,15 @@ export const swappedPlaces = {
   "myfs-b": "active in other",
   "other-a": "standby-replay in myfs",
 } as const;
+
+/** Restarts an MDS, and lets Ceph place it without the operator. */
+export async function restartMds({ kube, ceph, clock }: TestWorld, mds: string): Promise<void> {
+  const key = { namespace: "rook-ceph", name: `rook-ceph-mds-${mds}` };
+  for (const replicas of [0, 1]) {
+    await kube.mergePatch(Deployment, key, { spec: { replicas } });
+    for (let second = 0; second < 5; second += 1) {
+      await clock.advance(1000);
+      await fsDump(ceph.admin());
+    }
+  }
+}

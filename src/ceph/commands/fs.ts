@@ -29,6 +29,8 @@ export interface MdsMap {
     /** False after `fs fail`: no MDS may serve it. */
     readonly joinable: boolean;
     readonly allow_standby_replay: boolean;
+    /** Whether it takes no MDS that prefers another file system; absent if Ceph lacks the flag. */
+    readonly refuse_standby_for_another_fs?: boolean;
   };
   /** The wanted number of ranks; 0 after `fs set <name> down true`. */
   readonly max_mds: number;
@@ -157,7 +159,11 @@ export async function addDataPool(ceph: Ceph, fs_name: string, pool: string): Pr
 export async function setFilesystem(
   ceph: Ceph,
   fs_name: string,
-  setting: "max_mds" | "allow_standby_replay" | "standby_count_wanted",
+  setting:
+    | "max_mds"
+    | "allow_standby_replay"
+    | "standby_count_wanted"
+    | "refuse_standby_for_another_fs",
   val: number | boolean,
   { isSure = false }: { readonly isSure?: boolean } = {},
 ): Promise<void> {

@@ -1,9 +1,9 @@
 import { type CephFilesystem, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
-import { type Filesystem, isServed } from "../../ceph/commands/fs.ts";
+import { type Filesystem, isServed, withoutMds } from "../../ceph/commands/fs.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { blocked } from "../../reconcile/pass/outcome.ts";
+import { blocked, done } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
@@ -45,7 +45,11 @@ export async function reconcileFilesystem(
   }
 
   const away = awayStandbys(world, view);
-  const mdss = await run("mdss", () => ensureMdss(world, act, view));
+  // An MDS has no preference until its file system exists. A preserved one would take it for good.
+  const wouldBeTaken = view.filesystem === undefined && withoutMds(view.map).length > 0;
+  const mdss = await run("mdss", async () =>
+    wouldBeTaken ? { outcome: done } : ensureMdss(world, act, view),
+  );
   const pools = await run("pools", () => ensurePools(world, act, view), { before: mdss });
   const filesystem = pools.found?.changed ?? view.filesystem;
   if (filesystem === undefined) return {};

@@ -12,6 +12,7 @@ import {
   filesystemIn,
   fsDump,
   removeFilesystem,
+  setFilesystem,
   wasServed,
 } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
@@ -128,7 +129,10 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
     contents: async () => known(await contentsOf(world, act, filesystem)),
     isForced: isForced(object),
   });
-  if (permit.state !== "permitted") return leaveOrWait(act, permit);
+  if (permit.state !== "permitted") {
+    if (permit.reason !== "ObjectHasDependents") await stopBorrowing(act, filesystem);
+    return leaveOrWait(act, permit);
+  }
   await markRemoval(world, act, permit);
   const token = await ownTokenSecret(world, act, names.token(name));
   if (token !== undefined) await disableMirroring(world, act, permit, { filesystem, token });
@@ -141,6 +145,15 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
     explainFilesystem(object, { type: "removing", words: error.message }),
     recheck.change,
   );
+}
+
+/**
+ * Ceph gives a file system without MDSs each MDS of another one that restarts, and never takes it
+ * back. So a file system that stays must refuse those before it loses its own.
+ */
+async function stopBorrowing({ ceph }: Act, { mdsmap }: Filesystem): Promise<void> {
+  if (mdsmap.flags_state.refuse_standby_for_another_fs === false)
+    await setFilesystem(ceph, mdsmap.fs_name, "refuse_standby_for_another_fs", true);
 }
 
 /**

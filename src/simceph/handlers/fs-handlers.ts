@@ -273,6 +273,9 @@ function set(call: SimCall, filesystem: SimFilesystem, setting: string, value: s
     case "allow_standby_replay":
       filesystem.allowStandbyReplay = flagValue(call, "val");
       return;
+    case "refuse_standby_for_another_fs":
+      filesystem.refusesOthersStandbys = flagValue(call, "val");
+      return;
     case "joinable":
       filesystem.joinable = flagValue(call, "val");
       return;
@@ -343,7 +346,7 @@ function mapOf(state: SimState, filesystem: SimFilesystem): unknown {
         allow_multimds_snaps: true,
         allow_standby_replay: filesystem.allowStandbyReplay,
         refuse_client_session: false,
-        refuse_standby_for_another_fs: false,
+        refuse_standby_for_another_fs: filesystem.refusesOthersStandbys ?? false,
       },
       created: stamp(filesystem.createdAt),
       modified: stamp(filesystem.changedAt),

@@ -231,14 +231,14 @@ function follow(state: SimState, filesystem: SimFilesystem): void {
 
 /**
  * Chooses like the mons: the oldest standby that prefers this file system, else the youngest
- * without a preference, else the oldest.
+ * without a preference, else the oldest, unless the file system refuses the standbys of others.
  */
 function bestStandby(state: SimState, filesystem: SimFilesystem): SimMds | undefined {
   const standbys = state.fsMap.mdss.filter((mds) => mds.state === "standby").sort(byGid);
   return (
     standbys.find((mds) => preferenceOf(state, mds) === filesystem) ??
     standbys.findLast((mds) => preferenceOf(state, mds) === undefined) ??
-    standbys[0]
+    (filesystem.refusesOthersStandbys ? undefined : standbys[0])
   );
 }
 

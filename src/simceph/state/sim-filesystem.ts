@@ -30,6 +30,8 @@ export interface SimFilesystem {
   standbyCountWanted: number | undefined;
   allowStandbyReplay: boolean;
   joinable: boolean;
+  /** `refuse_standby_for_another_fs`; absent if it was never set. */
+  refusesOthersStandbys?: boolean;
   /** The existing ranks with the gid of their MDS; undefined for a failed rank. */
   readonly ranks: Map<number, number | undefined>;
   /** Stopped ranks. */

@@ -46,6 +46,7 @@ import {
 import { networkProblems } from "./problems/network.ts";
 import { type ObjectState, objectStates } from "./problems/object-states.ts";
 import { objectProblems } from "./problems/objects.ts";
+import { takenMdsProblems } from "./problems/preserved-filesystems.ts";
 import { refusalProblems, workloadProblems } from "./problems/workloads.ts";
 import { logProblems } from "./rook/errors.ts";
 import { unattendedProblems, updateProblems } from "./rook/unfinished-update.ts";
@@ -176,6 +177,11 @@ export const finders: readonly Finder[] = [
     find: ({ seen }) => missingOsdProblems(seen),
     explains: ["placement", "devices", "osd", "inactive"],
     follows: ["recovery", "stores"],
+  },
+  {
+    name: "preserved file systems",
+    find: ({ seen }) => takenMdsProblems(seen),
+    explains: ["mds"],
   },
   {
     name: "daemons that Ceph holds back",

@@ -238,6 +238,11 @@ export const catalog = {
       remedy:
         "Check that its Pod has an address of `network.ipFamily`. Then check the firewalls, the MTU and the clocks between its node and the others, and read its log.",
     },
+    MDSTaken: {
+      meaning:
+        "A file system without a CephFilesystem, such as a preserved one, has taken an MDS of another file system. Ceph does not give it back.",
+      remedy: "Run the commands of the problem, or create the CephFilesystem again.",
+    },
     RankNotActive: {
       meaning:
         "The MDS of a rank of a file system is not active, so clients wait. After 2 minutes, this is an outage.",

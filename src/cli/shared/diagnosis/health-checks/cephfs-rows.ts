@@ -73,10 +73,11 @@ export const cephfsRows: readonly Row[] = [
     codes: ["MDS_ALL_DOWN"],
     severity: "outage",
     meaning: "no MDS serves a file system, so all its mounts hang",
-    remedy: (named) => [
-      explainVacancy(named),
-      advise("if they run, check that no user has failed it", command`ceph fs dump`),
-    ],
+    remedy: (named) =>
+      named.helpIfPreserved ?? [
+        explainVacancy(named),
+        advise("if they run, check that no user has failed it", command`ceph fs dump`),
+      ],
     follows: ["mds"],
     explains: ["mds"],
   },

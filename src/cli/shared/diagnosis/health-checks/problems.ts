@@ -14,6 +14,7 @@ import { isUnready, type Observed } from "../observe.ts";
 import { isReplacingKeys } from "../planned-work.ts";
 import { helpToWait, type Problem } from "../problem.ts";
 import { allClaims, claimsInPools, claimsOfFilesystems } from "../problems/claims.ts";
+import { helpPreserved, isPreserved } from "../problems/preserved-filesystems.ts";
 import { flagTopics, type Topic } from "../topics.ts";
 import {
   blockedSecondsIn,
@@ -220,6 +221,7 @@ export function namedBy(
     arePodsReady: ofType.length > 0 && !ofType.some(isUnready),
     standbys: around.fsMap?.standbys.length,
     isFilesystemStopped: map !== undefined && (!map.flags_state.joinable || map.max_mds === 0),
+    helpIfPreserved: helpIfPreserved(seen, around, check),
     isModuleAlwaysOn: alwaysOn.test(check.message),
     isRook: isRook(seen),
     cluster: seen.cluster?.metadata.name,
@@ -239,6 +241,15 @@ export function namedBy(
     flagged: flaggedIn(around),
     damaged: damagedIn(around, check),
   };
+}
+
+function helpIfPreserved(seen: Observed, around: Surroundings, check: Check): Advice[] | undefined {
+  const names = filesystemsOf(around, check);
+  const named = (around.fsMap?.filesystems ?? []).filter(({ mdsmap }) =>
+    names.includes(mdsmap.fs_name),
+  );
+  const arePreserved = named.length > 0 && named.every((each) => isPreserved(seen, each));
+  return arePreserved ? named.flatMap(helpPreserved) : undefined;
 }
 
 function flaggedIn({ osdMap }: Surroundings): Named["flagged"] {

@@ -307,51 +307,6 @@ describe("the volumes of its Pods", () => {
       usual,
     ],
   });
-
-  const mounting = (readOnly: boolean) => [{ volumeMounts: [{ name: "more", readOnly }] }];
-  const reader = { containers: mounting(true) };
-  const writer = { containers: mounting(false) };
-  const foreign = { csi: { driver: "other", volumeHandle: "more" }, accessModes: ["ReadOnlyMany"] };
-  /** An attached volume of another driver, and a Pod with its claim for each of these specs. */
-  const usedBy = (...specs: object[]): Scene => ({
-    nodes: first({ status: { volumesInUse: ["kubernetes.io/csi/other^more"] } }),
-    volumes: [volume("more", foreign)],
-    applications: [
-      application([claim("db")]),
-      ...specs.map((spec) => ({
-        ...application([]),
-        spec: { containers: [], volumes: [claim("more")], ...spec },
-      })),
-    ],
-  });
-  const readOnlyClaim = {
-    name: "more",
-    persistentVolumeClaim: { claimName: "more", readOnly: true },
-  };
-  const held = unfenced("shop/more");
-  cases({
-    "a foreign claim with readOnly": [usedBy({ ...writer, volumes: [readOnlyClaim] }), usual],
-    "a foreign claim with only read-only mounts": [usedBy(reader, reader), usual],
-    "inline NFS with only read-only mounts": [
-      usedBy(reader, { ...reader, volumes: [{ name: "more", nfs: {} }] }),
-      usual,
-    ],
-    "a foreign claim that only its access mode protects": [usedBy(writer), held],
-    "a foreign claim to which a second Pod writes": [usedBy(reader, writer), held],
-    "a foreign claim to which an init container writes": [
-      usedBy({ ...reader, initContainers: mounting(false) }),
-      held,
-    ],
-    "a foreign claim to which an ephemeral container writes": [
-      usedBy({ ...reader, ephemeralContainers: mounting(false) }),
-      held,
-    ],
-    "a foreign raw block volume": [
-      usedBy({ containers: [{ volumeDevices: [{ name: "more" }] }] }),
-      held,
-    ],
-    "a foreign volume whose Pod is gone": [usedBy(), held],
-  });
 });
 
 describe("signs of life", () => {

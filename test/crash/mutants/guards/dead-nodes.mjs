@@ -364,6 +364,8 @@ export const mutants = [
       "",
       "without a claim",
     ],
+  ]),
+  ...inFile("volumes.ts", `${folder}/volumes.test.ts`, [
     [
       "reader-hides-writer",
       "one read-only mount answers for all",
@@ -376,14 +378,14 @@ export const mutants = [
       "a raw block volume counts as read-only",
       "mounts.length > 0 && ",
       "",
-      "foreign raw block",
+      "raw block",
     ],
     [
       "reader-without-pod",
       "an attached volume without a Pod counts as read-only",
       "!attached.some((each) => claimed.has(each))",
       "false",
-      "whose Pod is gone",
+      "its Pod is gone",
     ],
   ]),
   ...inFile("step.ts", whole, [

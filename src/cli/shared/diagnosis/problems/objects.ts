@@ -39,6 +39,7 @@ const ofEffect: Readonly<Record<string, readonly Topic[]>> = {
   GatewayUnreachable: ["rgw", "inactive", "osdsFull", "paused"],
   StoreNotReady: ["rgw"],
   FilesystemNotServed: ["mds"],
+  MDSServesOtherFilesystem: ["mds"],
   ClusterMissing: ["cluster"],
   ReconcileFailed: ["mon", "inactive", "osdsFull", "paused"],
 };

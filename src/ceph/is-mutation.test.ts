@@ -65,6 +65,7 @@ const reading = [
   "pg dump",
   "pg dump_stuck",
   "pg ls-by-osd",
+  "pg ls-by-pool",
   "pg stat",
   "quorum_status",
   "rados list-inconsistent-obj",

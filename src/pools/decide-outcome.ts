@@ -44,6 +44,8 @@ export function outcomeOfTrouble(
         : blocked("NotEnoughDomains", message, recheck.repair);
     case "pgsMissing":
       return waiting("CreatingPool", message, trouble.recheckAfterMs);
+    case "addingCopies":
+      return waiting("AddingCopies", message, recheck.slowWork);
     case "pgsInactive":
       return waiting("PlacementGroupsInactive", message, recheck.slowWork);
   }

@@ -6,7 +6,7 @@ import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { type CrushMap, type CrushRule, crushDump } from "../ceph/commands/crush.ts";
 import { failureDomainOf } from "../ceph/commands/crush-map.ts";
 import { noOsd, type StuckPg, undersizedPgs } from "../ceph/commands/pg.ts";
-import { hasFlag, type PoolDetail } from "../ceph/commands/pool.ts";
+import { hasFlag, type PoolDetail, setPool } from "../ceph/commands/pool.ts";
 import type { ConfOption } from "../ceph/conf-options.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
 import { gate, nothing, type Permission, type Refusal } from "../reconcile/deletion/gate.ts";
@@ -19,12 +19,14 @@ import { neededDomains, ruleOf, wantedPlaces } from "./crush-rules.ts";
 import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
 import { sayLeftovers, sayLost, sayRemark } from "./explain.ts";
 import { leftoversOf } from "./leftovers.ts";
+import { lookAtCopies, minSizeToRestore } from "./look-at-copies.ts";
 import { lookAtPool, type PoolMaps, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
 import { planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
 import type { PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
+import { nextSizeStep, type SizeStep } from "./size-steps.ts";
 import { stretched } from "./stretched.ts";
 
 /** What a pass knows in addition to the pool. */
@@ -101,9 +103,16 @@ export async function ensurePool(
   if (before === undefined)
     return { outcome: outcomeOfTrouble(wanted.name, { type: "notListed" }), ...absent };
   const plan = planSettings(view, before, wanted);
-  const rejected = await performAll(pass, before, plan.actions);
+  const isOwn = plan.obstacle?.type !== "poolOfAnother";
+  const formerMinSize = isOwn ? await minSizeToRestore(pass, before, plan.actions) : undefined;
+  if (formerMinSize !== undefined) {
+    await setPool(ceph, wanted.name, "min_size", String(formerMinSize));
+    return ensurePool(pass, wanted);
+  }
+  const { actions, progress } = await limitToNextStep(pass, before, plan.actions);
+  const rejected = await performAll(pass, before, actions);
   // the findings describe the state after the changes
-  if (plan.actions.length > 0) view = await lookAtPool(ceph, wanted);
+  if (actions.length > 0) view = await lookAtPool(ceph, wanted);
   const pool = view.pool ?? before;
   // the new rule may allow the size
   if (plan.obstacle?.type === "sizeUnsafe" && pool.crush_rule !== before.crush_rule)
@@ -121,14 +130,12 @@ export async function ensurePool(
   const explained = (trouble: PoolTrouble | undefined) =>
     trouble && outcomeOfTrouble(wanted.name, trouble, remarks, stage);
   const idle = await service(pass, pool);
-  const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle)];
+  const growing = explained(progress && { type: "addingCopies", pool, ...progress });
+  const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle), growing];
   return {
     outcome: outcomes.find((outcome) => outcome !== undefined) ?? done,
     pool,
-    serves:
-      !stopsClients(idle) &&
-      plan.obstacle?.type !== "poolOfAnother" &&
-      (lacking?.type !== "tooFewDomains" || lacking.canWrite),
+    serves: !stopsClients(idle) && isOwn && (lacking?.type !== "tooFewDomains" || lacking.canWrite),
     failureDomain: rule && failureDomainOf(rule),
     remarks,
     crush: view.crush,
@@ -152,6 +159,17 @@ export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSp
   const rule = ruleOf(await crushDump(ceph), pool);
   const { root, failureDomain } = (rule && placesOf(rule)) ?? {};
   return { replicated: { size: pool.size }, crushRoot: root, failureDomain };
+}
+
+/** Those of the actions that stop no client. */
+async function limitToNextStep(
+  pass: PoolPass,
+  pool: PoolDetail,
+  actions: readonly PoolAction[],
+): Promise<SizeStep> {
+  // a new pool has no data to copy
+  if (hasFlag(pool, "creating")) return { actions };
+  return nextSizeStep(pool, actions, await lookAtCopies(pass, pool, actions));
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */

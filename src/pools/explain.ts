@@ -1,4 +1,5 @@
 import { stretchRule } from "../api/ceph-cluster/stretch.ts";
+import { isErasureCoded } from "../ceph/commands/pool.ts";
 import { shellWord, visible } from "../ceph/quote.ts";
 import { command, sayCommand } from "../daemons/diagnosis/advice.ts";
 import { plural } from "../text.ts";
@@ -41,9 +42,25 @@ export function sayTrouble(
     }
     case "pgsMissing":
       return `Creating pool ${pool}: not all placement groups (${trouble.total}) exist yet (since ${trouble.createTime.slice(0, 19)}Z); if this persists, check ceph osd tree for down OSDs`;
+    case "addingCopies":
+      return sayAddingCopies(trouble);
     case "pgsInactive":
       return `Pool ${pool}: ${sayPgs(trouble.pgs, " are inactive")}; check ceph osd tree for down OSDs`;
   }
+}
+
+function sayAddingCopies({
+  pool,
+  goal,
+  needed,
+  pgs,
+}: Extract<PoolTrouble, { type: "addingCopies" }>): string {
+  const copies = `${needed} ${isErasureCoded(pool) ? "chunks" : "copies"}`;
+  const progress =
+    pgs === undefined
+      ? `no mgr says whether its placement groups have ${copies}`
+      : `${pgs.done} of ${pgs.total} placement groups have ${copies}`;
+  return `Pool ${pool.pool_name} has size ${pool.size} and min_size ${pool.min_size} on its way to ${goal.size} and ${goal.minSize}, so that its clients can go on: ${progress}`;
 }
 
 /** For a pool that lacks OSDs while a new cluster is still creating them. */

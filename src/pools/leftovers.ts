@@ -1,5 +1,5 @@
 import { isErasureCoded, type PoolSpec, type WantedPool } from "../api/shared/pool-spec.ts";
-import { lacksSite, type PoolDetail } from "../ceph/commands/pool.ts";
+import { defaultMinSize, lacksSite, type PoolDetail } from "../ceph/commands/pool.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /**
@@ -89,10 +89,7 @@ function quotasOf(
 function fieldsThatDiffer(pool: PoolDetail, { spec, defaults }: WantedPool): Parameter[] {
   const { size, min_size, pg_autoscale_mode: mode } = pool;
   const { dataChunks = 0, codingChunks = 0 } = spec.erasureCoded ?? {};
-  const asked = Math.min(
-    Number(defaults?.osd_pool_default_min_size) || size - Math.floor(size / 2),
-    size,
-  );
+  const asked = defaultMinSize(size, defaults?.osd_pool_default_min_size);
   const least = isErasureCoded(spec) ? dataChunks + Math.min(1, codingChunks - 1) : asked;
   const usual = defaults?.osd_pool_default_pg_autoscale_mode ?? "on";
   return [

@@ -5,6 +5,7 @@ import {
   createPool,
   enablePoolApplication,
   type NewPool,
+  poolSettings,
   setPool,
   setPoolQuota,
 } from "../ceph/commands/pool.ts";
@@ -17,6 +18,8 @@ export type PoolAction =
   | { readonly type: "createPool"; readonly pool: NewPool }
   /** `field` is the spec field that requires it. */
   | { readonly type: "set"; readonly name: string; readonly value: string; readonly field: string }
+  /** Brings the `min_size` that Ceph has chosen for a new size within these bounds. */
+  | { readonly type: "limitMinSize"; readonly least: number; readonly most: number }
   | { readonly type: "quota"; readonly name: "max_bytes" | "max_objects"; readonly limit: number }
   | { readonly type: "application"; readonly app: string };
 
@@ -33,9 +36,18 @@ export function perform(ceph: Ceph, pool: string, action: PoolAction): Promise<v
       return createPool(ceph, action.pool);
     case "set":
       return setPool(ceph, pool, action.name, action.value);
+    case "limitMinSize":
+      return limitMinSize(ceph, pool, action.least, action.most);
     case "quota":
       return setPoolQuota(ceph, pool, action.name, action.limit);
     case "application":
       return enablePoolApplication(ceph, pool, action.app);
   }
+}
+
+/** The mons may have their default from a ceph.conf, so only the pool shows what they chose. */
+async function limitMinSize(ceph: Ceph, pool: string, least: number, most: number): Promise<void> {
+  const chosen = Number((await poolSettings(ceph, pool))?.["min_size"]);
+  if (chosen > most) await setPool(ceph, pool, "min_size", String(most));
+  if (chosen < least) await setPool(ceph, pool, "min_size", String(least));
 }

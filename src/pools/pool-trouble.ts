@@ -1,6 +1,8 @@
 import type { StuckPg } from "../ceph/commands/pg.ts";
+import type { PoolDetail } from "../ceph/commands/pool.ts";
 import type { Places } from "./crush-places.ts";
 import type { PoolAction } from "./pool-action.ts";
+import type { SizeProgress } from "./size-steps.ts";
 
 /** What is wrong with a pool after the operator has created or changed it. */
 export type PoolTrouble =
@@ -33,6 +35,8 @@ export type PoolTrouble =
       readonly recheckAfterMs: number;
     }
   | { readonly type: "pgsInactive"; readonly pgs: PoolPgs }
+  /** The pool serves, and the next step to the sizes of its spec waits for copies. */
+  | ({ readonly type: "addingCopies"; readonly pool: PoolDetail } & SizeProgress)
   /** The mgr does not say whether something is wrong with the PGs. */
   | { readonly type: "pgsUnknown" };
 

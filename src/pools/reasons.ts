@@ -54,6 +54,11 @@ export const poolReasons = {
     helps: "correct or remove the setting; the operator applies the others",
   },
   CreatingPool: { meaning: "Ceph is creating the pool's placement groups", helps: "–" },
+  AddingCopies: {
+    meaning:
+      "the pool serves its clients, and gets its new `size` or `min_size` in steps, because Ceph stops a placement group that has fewer copies than `min_size`",
+    helps: "wait for the backfill; if it makes no progress, run `jackdaw status`",
+  },
   ...healthReasons,
   PoolDeletionRefused: {
     meaning: "the mons do not allow the removal of pools",

@@ -2,13 +2,16 @@ import { expect, test } from "@jest/globals";
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { isCephError } from "../../src/ceph/ceph-error.ts";
 import { clusterStatus } from "../../src/ceph/commands/cluster.ts";
+import { configRemove, configSet } from "../../src/ceph/commands/config.ts";
 import {
   markOsdsIn,
   markOsdsOut,
+  osdMapAt,
   osdOkToStop,
   osdSafeToDestroy,
 } from "../../src/ceph/commands/osd.ts";
-import { currentPgs, irregularPgsOn } from "../../src/ceph/commands/pg.ts";
+import { currentPgs, irregularPgsOn, pgsOfPool } from "../../src/ceph/commands/pg.ts";
+import { poolDetails, setPool } from "../../src/ceph/commands/pool.ts";
 
 /**
  * A Ceph with the mgr `a`, the OSDs 0 to 3 on four hosts, and data in three copies; real or
@@ -31,6 +34,8 @@ export interface RecoverySubject {
  * mgr. The tests run in order.
  */
 export function recoveryContract(subject: () => RecoverySubject): void {
+  test("a larger size raises min_size, which stops PGs until they have that many copies", () =>
+    checkMoreCopies(subject()));
   test("PGs lack a copy while an OSD is down", () => checkDown(subject()));
   test("an OSD answers its probe before it is up", () => checkProbe(subject()));
   test("PGs stay degraded until an OSD that is back has the writes that it missed", () =>
@@ -93,6 +98,48 @@ const waitForClean = (subject: RecoverySubject) =>
     expect((await clusterStatus(subject.ceph)).osdmap).toMatchObject({ num_remapped_pgs: 0 });
     await expectPgs(subject, "active+clean");
   });
+
+async function checkMoreCopies(subject: RecoverySubject): Promise<void> {
+  const { ceph } = subject;
+  const set = (name: string, value: number) => setPool(ceph, "things", name, String(value));
+  const isThings = ({ pool_name }: { pool_name: string }) => pool_name === "things";
+  const pool = async () => (await poolDetails(ceph)).find(isThings);
+  const pgs = async () => (await pgsOfPool(ceph, "things")) ?? [];
+  const waitForPgs = (state: RegExp, copies: number) =>
+    eventually(subject, async () => {
+      const all = await pgs();
+      expect(all).toHaveLength(32);
+      expect(all.filter((pg) => !state.test(pg.state) || pg.osds.length !== copies)).toEqual([]);
+    });
+  await configSet(ceph, "global", "mon_allow_pool_size_one", "true");
+  await set("size", 1);
+  await waitForPgs(/^active\+clean$/, 1);
+  // the other OSDs delete their copies
+  await subject.wait(15);
+  await setFlag(subject, "nobackfill");
+
+  await set("size", 3);
+  expect(await pool()).toMatchObject({ min_size: 2 });
+  await waitForPgs(/^undersized\+degraded\+remapped\+backfill\w+\+peered$/, 1);
+  const changedIn = Number((await pool())?.last_change);
+  const before = (await osdMapAt(ceph, changedIn - 1))?.pools.find(isThings);
+  expect(before).toMatchObject({ size: 1, min_size: 1 });
+  expect((await pgs()).filter((pg) => pg.lastEpochClean >= changedIn)).toEqual([]);
+
+  await configSet(ceph, "global", "osd_pool_default_min_size", "3");
+  await subject.wait(2);
+  await set("size", 2);
+  expect(await pool()).toMatchObject({ min_size: 2 });
+  await configRemove(ceph, "global", "osd_pool_default_min_size");
+  await set("min_size", 1);
+  await waitForPgs(/^active\+undersized\+degraded\+remapped\+backfill\w+$/, 1);
+
+  await set("size", 3);
+  await unsetFlag(subject, "nobackfill");
+  await waitForPgs(/^active\+clean$/, 3);
+  const filledSince = Number((await pool())?.last_change);
+  expect((await pgs()).filter((pg) => pg.lastEpochClean < filledSince)).toEqual([]);
+}
 
 /** A real OSD that once had a PG may stand in for the one that is down. */
 const whileDown = [

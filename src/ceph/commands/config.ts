@@ -25,6 +25,17 @@ export function settingOwner(setting: Pick<ConfigSetting, "section" | "mask">): 
   return setting.mask === "" ? setting.section : `${setting.section}/${setting.mask}`;
 }
 
+/** The setting of an option that counts for all daemons of a type, such as `mon`. */
+export function settingFor(
+  settings: readonly ConfigSetting[],
+  type: string,
+  name: string,
+): ConfigSetting | undefined {
+  const of = (owner: string) =>
+    settings.find((setting) => setting.name === name && settingOwner(setting) === owner);
+  return of(type) ?? of("global");
+}
+
 /**
  * Sets an option; no log and no plan shows a secret value. `EINVAL` if Ceph does not know the
  * option (unless `force`) or rejects the value.

@@ -46,27 +46,54 @@ export async function irregularPgsOn(
   options: Omit<CephCommandOptions, "target">,
 ): Promise<PlacedPg[]> {
   const command = { prefix: "pg ls-by-osd", osd, states: ["degraded", "undersized", "remapped"] };
-  const asked = ceph.command<{
-    readonly pg_ready?: boolean;
-    /**
-     * `avail_no_missing` has entries such as `3`, or `3(1)` for a shard; Ceph keeps it current only
-     * while the PG is degraded.
-     */
-    readonly pg_stats?: readonly (StuckPg & {
-      readonly acting: readonly number[];
-      readonly avail_no_missing: readonly string[];
-    })[];
-  }>(command, { ...options, target: "mgr" });
+  const asked = ceph.command<PgList>(command, { ...options, target: "mgr" });
   const { pg_ready, pg_stats = [] } = (await orUndefined(asked, "EAGAIN")) ?? { pg_ready: true };
   if (pg_ready !== true)
     throw new CephError("EAGAIN", command.prefix, "the mgr does not know all PGs yet");
-  return pg_stats.map(({ pgid, state, acting, avail_no_missing }) => ({
-    pgid,
-    osds: (state.includes("degraded")
-      ? avail_no_missing.map((shard) => Number.parseInt(shard, 10))
-      : acting
-    ).filter((id) => id !== noOsd),
+  return pg_stats.map((pg) => ({ pgid: pg.pgid, osds: completeOsdsOf(pg) }));
+}
+
+/** A PG of one pool. */
+export interface PoolPg extends PlacedPg {
+  readonly state: string;
+  /** The epoch of the OSD map in which it last became clean. */
+  readonly lastEpochClean: number;
+}
+
+/** The PGs of a pool; undefined while a new mgr waits for reports. Requires an active mgr. */
+export async function pgsOfPool(ceph: Ceph, pool: string): Promise<PoolPg[] | undefined> {
+  const command = { prefix: "pg ls-by-pool", poolstr: pool };
+  const { pg_ready, pg_stats } = await ceph.command<PgList>(command, { target: "mgr" });
+  if (pg_ready !== true) return undefined;
+  return pg_stats?.map((pg) => ({
+    pgid: pg.pgid,
+    osds: completeOsdsOf(pg),
+    state: pg.state,
+    lastEpochClean: pg.last_epoch_clean,
   }));
+}
+
+/** The answer of `pg ls-by-osd` and `pg ls-by-pool`. */
+interface PgList {
+  readonly pg_ready?: boolean;
+  readonly pg_stats?: readonly ListedPg[];
+}
+
+interface ListedPg extends StuckPg {
+  readonly acting: readonly number[];
+  /**
+   * Entries such as `3`, or `3(1)` for a shard. Ceph keeps them current only while the PG is
+   * degraded.
+   */
+  readonly avail_no_missing: readonly string[];
+  readonly last_epoch_clean: number;
+}
+
+function completeOsdsOf({ state, acting, avail_no_missing }: ListedPg): number[] {
+  const osds = state.includes("degraded")
+    ? avail_no_missing.map((shard) => Number.parseInt(shard, 10))
+    : acting;
+  return osds.filter((id) => id !== noOsd);
 }
 
 /** A PG with the OSDs that CRUSH and the balancer have chosen for it. */

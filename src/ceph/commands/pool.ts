@@ -12,6 +12,8 @@ export interface PoolDetail {
   readonly pool_name: string;
   /** Creation time: `2026-11-23T22:52:57.850453+0000`. */
   readonly create_time: string;
+  /** The epoch of the OSD map in which it last changed. */
+  readonly last_change?: string;
   /**
    * Comma-separated: `hashpspool`, `creating` until all its PGs exist, `full`, `full_quota`,
    * `nodelete`…
@@ -86,6 +88,14 @@ export const isErasureCoded = ({ type }: PoolDetail): boolean => type === 3;
 
 /** The id of a pool, which Ceph's answers have under two names. */
 export const idOfPool = ({ pool, pool_id }: PoolDetail): number => Number(pool ?? pool_id);
+
+/**
+ * The `min_size` that Ceph gives a replicated pool whenever it gets this size. `option` is the
+ * value of `osd_pool_default_min_size`.
+ */
+export function defaultMinSize(size: number, option?: string): number {
+  return Math.min(Number(option) || size - Math.floor(size / 2), size);
+}
 
 /** The pool in which the mgrs store their data. */
 export const poolOfMgrs = ".mgr";

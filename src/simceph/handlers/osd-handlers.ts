@@ -2,7 +2,7 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { markOsd } from "../state/data-moves.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { isMgrNew, pgsOfMgr } from "../state/pg-reports.ts";
-import { peersOf, pgState, poolsThatNeed } from "../state/placement-groups.ts";
+import { osdsOfPg, peersOf, pgState, poolsThatNeed } from "../state/placement-groups.ts";
 import { epochOfOsds } from "../state/sim-clients.ts";
 import { osdsOfPool } from "../state/sim-pools.ts";
 import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-state.ts";
@@ -32,11 +32,17 @@ export const osdHandlers: Readonly<SimHandlers> = {
     const at = state.osdEpochs.get(Number(command["epoch"]));
     if (at === undefined)
       throw refuse(call, "ENOENT", `there is no map for epoch ${text(call, "epoch")}`);
-    // for old epochs only the time and the blocklist are known
+    // for old epochs only the time, the blocklist and the last change of each pool are known
     return {
       epoch: Number(command["epoch"]),
       fsid: state.fsid,
       modified: stamp(at),
+      pools: state.pools.map((pool) => {
+        const change = state.poolChanges?.get(pool.pool);
+        return change !== undefined && Number(command["epoch"]) < change.epoch
+          ? change.before
+          : pool;
+      }),
       ...blocklistAt(state, Number(command["epoch"])),
     };
   },
@@ -127,6 +133,25 @@ export const osdHandlers: Readonly<SimHandlers> = {
       }));
     });
     return { pg_ready: !isMgrNew(call.state), pg_stats };
+  },
+  "pg ls-by-pool": (call) => {
+    needMgr(call);
+    const { state } = call;
+    const name = text(call, "poolstr");
+    const pool = state.pools.find(({ pool_name }) => pool_name === name);
+    if (pool === undefined) throw refuse(call, "ENOENT", `pool ${name} does not exist`);
+    const { acting, complete } = osdsOfPg(state, pool);
+    const report = {
+      state: isMgrNew(state) ? "unknown" : pgState(state, pool),
+      acting,
+      avail_no_missing: complete.map(String),
+      last_epoch_clean: state.growingPools?.has(pool.pool) ? 1 : state.osdEpoch,
+    };
+    const pg_stats = Array.from({ length: pool.pg_num }, (_, pg) => ({
+      pgid: `${pool.pool}.${pg.toString(16)}`,
+      ...report,
+    }));
+    return { pg_ready: !isMgrNew(state), pg_stats };
   },
   "pg ls-by-osd": (call) => {
     needMgr(call);

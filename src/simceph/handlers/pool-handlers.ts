@@ -1,4 +1,5 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
+import { resizePool } from "../state/data-moves.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
@@ -19,7 +20,11 @@ const mostApplications = 4;
 export const poolHandlers: Readonly<SimHandlers> = {
   "osd pool ls": ({ state, command }) =>
     command["detail"] === "detail"
-      ? flaggedPools(state).map(({ pool, ...rest }) => ({ pool_id: pool, ...rest }))
+      ? flaggedPools(state).map(({ pool, ...rest }) => ({
+          pool_id: pool,
+          last_change: String(state.poolChanges?.get(pool)?.epoch ?? 1),
+          ...rest,
+        }))
       : state.pools.map(({ pool_name }) => pool_name),
   "osd pool create": (call) => create(call),
   "osd pool delete": (call) => remove(call),
@@ -176,9 +181,13 @@ function known(call: SimCall): SimPool {
 /** Replaces the pool if it has changed. */
 function replace({ state, now }: SimCall, pool: SimPool): string {
   const at = state.pools.findIndex((each) => each.pool === pool.pool);
-  if (JSON.stringify(state.pools[at]) === JSON.stringify(pool)) return "";
+  const before = state.pools[at];
+  if (before === undefined || JSON.stringify(before) === JSON.stringify(pool)) return "";
   state.pools[at] = pool;
   changeOsdMap(state, now);
+  state.poolChanges ??= new Map();
+  state.poolChanges.set(pool.pool, { epoch: state.osdEpoch, before });
+  if (pool.size !== before.size) resizePool(state, before, pool.size, now);
   return "";
 }
 
@@ -239,7 +248,7 @@ function create(call: SimCall): string {
     flags_names: "hashpspool,creating",
     type: isCoded ? 3 : 1,
     size,
-    min_size: isCoded ? k + Math.min(1, m - 1) : smallestSize(size),
+    min_size: isCoded ? k + Math.min(1, m - 1) : smallestSize(state, size),
     crush_rule: rule,
     pg_num: pgNum,
     pg_num_target: pgNum,
@@ -333,6 +342,7 @@ function remove(call: SimCall): string {
     throw refuse(call, "EBUSY", `pool '${name}' is in use by CephFS`);
   state.pools.splice(state.pools.indexOf(found), 1);
   state.objects.delete(found.pool);
+  state.poolChanges?.delete(found.pool);
   if (name === ".rgw.root") state.rgw = undefined;
   // users and buckets outlive their realm until this pool is removed
   if (name.endsWith(".rgw.meta"))

@@ -159,7 +159,7 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
         throw refuse(call, "EPERM", "configuring pool size as 1 is disabled by default.");
       if (number === 1 && call.command["yes_i_really_mean_it"] !== true)
         throw refuse(call, "EPERM", "WARNING: setting pool size 1 could lead to data loss");
-      return { ...pool, size: numeric(), min_size: smallestSize(number) };
+      return { ...pool, size: numeric(), min_size: smallestSize(call.state, number) };
     case "min_size":
       if (numeric() < 1 || number > pool.size)
         throw invalid(`pool min_size must be between 1 and size, which is set to ${pool.size}`);

@@ -13,6 +13,7 @@ export function dueAt(state: SimState, now: number): number | undefined {
       (each) => each?.until,
     ),
     ...state.pools.map(poolMadeAt),
+    ...[...(state.growingPools?.values() ?? [])].map(({ until }) => until),
     ...osds.flatMap(({ move, upAt }) => [move?.until, upAt]),
   ];
   const coming = times.flatMap((at) => (at !== undefined && at > now ? at : []));

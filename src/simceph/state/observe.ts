@@ -311,7 +311,7 @@ export function mgrPool(state: SimState, now: number): SimPool | undefined {
     flags_names: "hashpspool",
     type: 1,
     size,
-    min_size: smallestSize(size),
+    min_size: smallestSize(state, size),
     crush_rule: 0,
     pg_num: 1,
     pg_num_target: 1,

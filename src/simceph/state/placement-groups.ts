@@ -15,7 +15,7 @@ export function pgStates(state: SimState): PgCount[] {
   const steps = new Map(state.crushRules.map((rule) => [rule.rule_id, JSON.stringify(rule.steps)]));
   const known = new Map<string, string>();
   for (const pool of state.pools) {
-    const form = `${pool.size} ${pool.min_size} ${steps.get(pool.crush_rule) ?? ""}`;
+    const form = `${pool.size} ${filledSize(state, pool)} ${pool.min_size} ${steps.get(pool.crush_rule) ?? ""}`;
     const name = known.get(form) ?? pgState(state, pool);
     known.set(form, name);
     counts.set(name, (counts.get(name) ?? 0) + pool.pg_num);
@@ -31,13 +31,14 @@ export function pgStates(state: SimState): PgCount[] {
 export function pgState(state: SimState, pool: SimPool): string {
   const copies = copiesLeft(state, pool, (osd) => !osd.up);
   if (copies === 0) return "unknown";
+  const growth = filledSize(state, pool) < pool.size ? ["remapped", "backfilling"] : [];
   const undersized =
     copies >= pool.size
       ? []
       : state.pace === undefined
         ? ["undersized"]
         : ["undersized", "degraded"];
-  if (copies < pool.min_size) return [...undersized, "peered"].join("+");
+  if (copies < pool.min_size) return [...undersized, ...growth, "peered"].join("+");
   const moving =
     state.pace === undefined
       ? []
@@ -58,11 +59,15 @@ export function pgState(state: SimState, pool: SimPool): string {
           "degraded",
         ]),
     ...(backfill === undefined
-      ? []
+      ? growth
       : ["remapped", backfill.waitsUntil === undefined ? "backfilling" : "backfill_wait"]),
   ]);
   return ["active", ...(words.size === 0 ? ["clean"] : words)].join("+");
 }
+
+/** The size of a pool without the copies that Ceph has yet to fill since that size rose. */
+const filledSize = ({ growingPools }: SimState, { pool, size }: SimPool) =>
+  growingPools?.get(pool)?.copies ?? size;
 
 const isIn = (osd: SimOsd) => osd.in;
 const isMoving = ({ move, up }: SimOsd) => move !== undefined && (up || move.type === "leave");
@@ -97,6 +102,15 @@ export function peersOf(state: SimState, pool: SimPool, osd: SimOsd): number[] {
   return [...(lacksCopy(osd) ? [] : [osd]), ...others.slice(0, count)].map(({ id }) => id);
 }
 
+/** OSDs that stand for those that serve the weakest PG of a pool, and for those with all its data. */
+export function osdsOfPg(state: SimState, pool: SimPool): { acting: number[]; complete: number[] } {
+  const without = (lacks: (osd: SimOsd) => boolean) =>
+    osdsThatAre(state, (osd) => !lacks(osd))
+      .slice(0, copiesLeft(state, pool, lacks))
+      .map(({ id }) => id);
+  return { acting: without((osd) => !osd.up), complete: without(lacksCopy) };
+}
+
 /** Completes the creation of pools after a delay, if they have an OSD. */
 export function finishPools(state: SimState, now: number): void {
   for (const [index, pool] of state.pools.entries()) {
@@ -122,5 +136,5 @@ function copiesLeft(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => bool
   const holders = osdsThatAre(state, (osd) =>
     osd.move?.type === "fill" ? lacks(osd) : osd.in || osd.move?.type === "leave",
   );
-  return copiesOf(state, pool, holders, lacks);
+  return copiesOf(state, { ...pool, size: filledSize(state, pool) }, holders, lacks);
 }

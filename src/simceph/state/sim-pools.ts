@@ -1,5 +1,5 @@
 import type { CrushRule } from "../../ceph/commands/crush.ts";
-import type { SimOsd, SimPool, SimState } from "./sim-state.ts";
+import { globalSetting, type SimOsd, type SimPool, type SimState } from "./sim-state.ts";
 
 /** The default CRUSH rule of a new cluster. */
 export const firstRule: Readonly<CrushRule> = {
@@ -21,9 +21,10 @@ export const firstProfile: Readonly<Record<string, string>> = {
   technique: "reed_sol_van",
 };
 
-/** The default `min_size` for a number of copies, if osd_pool_default_min_size is 0. */
-export function smallestSize(size: number): number {
-  return size - Math.floor(size / 2);
+/** The `min_size` that the mons give a pool together with this size. */
+export function smallestSize(state: SimState, size: number): number {
+  const option = Number(globalSetting(state, "osd_pool_default_min_size", ["mon"]));
+  return option > 0 ? Math.min(option, size) : size - Math.floor(size / 2);
 }
 
 /** The part of a CRUSH rule between a `take` and its `emit`: places some copies below one root. */

@@ -54,6 +54,10 @@ export interface SimState {
   lateReports?: readonly { readonly pgs: readonly PgCount[]; readonly until: number }[];
   /** Absent: the cluster has no data, and nothing takes time. */
   pace?: CephPace;
+  /** By pool id, after a rise of `size`: the copies that exist, and when the others will. */
+  growingPools?: Map<number, { readonly copies: number; readonly until: number }>;
+  /** By pool id: the epoch of its last change, and what it was before. */
+  poolChanges?: Map<number, { readonly epoch: number; readonly before: SimPool }>;
   readonly mgrModules: Set<string>;
   /**
    * Modules that are missing in the mgrs' image (empty reason) or cannot run, each with the reason.

@@ -2,6 +2,9 @@ import { afterAll, beforeAll, describe, expect, jest, test } from "@jest/globals
 import type { PoolSpec } from "../../../src/api/shared/pool-spec.ts";
 import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { clusterStatus } from "../../../src/ceph/commands/cluster.ts";
+import { configSet } from "../../../src/ceph/commands/config.ts";
+import { pgsOfPool } from "../../../src/ceph/commands/pg.ts";
+import { setPool } from "../../../src/ceph/commands/pool.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
 import { ensurePool } from "../../../src/pools/ensure-pool.ts";
 import { removePool } from "../../../src/pools/remove-pool.ts";
@@ -9,11 +12,16 @@ import { commandBlocks } from "../../support/command-blocks.ts";
 import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
 import { eventually } from "../support/eventually.ts";
 
-/** Three hosts. The OSDs 0 to 2 have the class ssd, and 3 to 5 the class hdd. */
+/**
+ * Three hosts. The OSDs 0 to 2 have the class ssd, and 3 to 5 the class hdd. The PGs' logs are short,
+ * so that new copies of a few objects need a backfill.
+ */
 const twoClasses = `
 printf '%s\\n' 'bluestore_block_size = 1073741824' 'osd_crush_update_on_start = false' 'osd_class_update_on_start = false' 'osd_mclock_skip_benchmark = true' >>/etc/ceph/ceph.conf
 ceph config set mgr mgr/devicehealth/enable_monitoring false
 ceph config set mon mon_allow_pool_delete true
+ceph config set mon mon_allow_pool_size_one true
+for option in osd_min_pg_log_entries osd_max_pg_log_entries osd_pg_log_trim_min; do ceph config set osd $option 1; done
 for id in 0 1 2 3 4 5; do
   uuid=$(cat /proc/sys/kernel/random/uuid)
   ceph osd new $uuid
@@ -34,7 +42,7 @@ const creationOptions = [
 
 jest.setTimeout(600_000);
 
-describe.each(["trixie", "sid"])("an erasure coded pool in the real Ceph of Debian %s", (suite) => {
+describe.each(["trixie", "sid"])("a pool in the real Ceph of Debian %s", (suite) => {
   let alone: CephAlone;
   let ceph: Ceph;
   beforeAll(async () => {
@@ -75,7 +83,7 @@ describe.each(["trixie", "sid"])("an erasure coded pool in the real Ceph of Debi
     });
   }
 
-  test("is created with the defaults that its pass has just set", async () => {
+  test("with an erasure code is created with the defaults that its pass has just set", async () => {
     expect((await ensure("ssd")).pool).toMatchObject({ pg_num: 2, pg_autoscale_mode: "off" });
   });
 
@@ -105,5 +113,64 @@ describe.each(["trixie", "sid"])("an erasure coded pool in the real Ceph of Debi
     expect(await shell("ceph osd crush rule ls; ceph osd erasure-code-profile ls")).not.toContain(
       "bulk",
     );
+  });
+
+  test.each([
+    { name: "plain", option: "0", parameters: {}, isInterrupted: false },
+    { name: "with-parameter", option: "0", parameters: { min_size: "2" }, isInterrupted: false },
+    { name: "with-default", option: "2", parameters: {}, isInterrupted: false },
+    { name: "interrupted", option: "2", parameters: {}, isInterrupted: true },
+  ])("takes writes on its way from one copy to three: $name", async (sample) => {
+    const { name, option, parameters, isInterrupted } = sample;
+    const reach = (spec: PoolSpec, expected: Record<string, unknown>) =>
+      eventually(
+        `pool ${name} has ${JSON.stringify(expected)}`,
+        async () => {
+          const status = await clusterStatus(ceph);
+          const found = await ensurePool(
+            { ceph, status, now: Date.now(), isForming: false, record: () => {}, creationOptions },
+            { name, application: "rbd", crushRoot: "default", spec },
+          );
+          expect(found).toMatchObject(expected);
+        },
+        { seconds: 180, everyMs: 2000 },
+      );
+    const untilPgsAre = (state: RegExp) =>
+      eventually(
+        `both PGs are ${state.source}`,
+        async () => {
+          const pg = { state: expect.stringMatching(state) };
+          expect(await pgsOfPool(ceph, name)).toMatchObject([pg, pg]);
+        },
+        { seconds: 180, everyMs: 2000 },
+      );
+    const setFlag = (prefix: string) => ceph.command({ prefix, key: "nobackfill" });
+    const write = () =>
+      shell(
+        `timeout 60 rados -p ${name} bench 50 write -b 4096 -t 4 --max-objects 60 --no-cleanup`,
+      );
+    const three = { replicated: { size: 3 }, parameters };
+    await reach({ replicated: { size: 1 } }, { outcome: { state: "done" } });
+    await configSet(ceph, "global", "osd_pool_default_min_size", option);
+    await write();
+    await setFlag("osd set");
+    if (isInterrupted) {
+      await setPool(ceph, name, "size", "2");
+      await untilPgsAre(/backfill.*peered/);
+    }
+
+    const firstStep = { pool: { size: 2, min_size: 1 }, outcome: { reason: "AddingCopies" } };
+    await reach(three, firstStep);
+    await untilPgsAre(/^active.*undersized.*backfill/);
+    await write();
+    await reach(three, firstStep);
+
+    await setFlag("osd unset");
+    await untilPgsAre(/^active\+clean/);
+    await setFlag("osd set");
+    await reach(three, { pool: { size: 3, min_size: 2 }, outcome: { state: "done" } });
+    await untilPgsAre(/^active.*undersized.*backfill/);
+    await write();
+    await setFlag("osd unset");
   });
 });

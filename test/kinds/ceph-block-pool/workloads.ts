@@ -1,4 +1,5 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { SimPool } from "../../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { setClusterSpec } from "../../crash/user-acts.ts";
@@ -73,6 +74,24 @@ const pairs: Spec = {
   replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" },
 };
 
+/** A pool with data goes from one copy to three. */
+const growth = (name: string, from: CephCluster): Workload => ({
+  name,
+  from,
+  before: create({ replicated: { size: 1, requireSafeReplicaSize: false } }),
+  act: (world) => {
+    world.sim.ceph.setPace({ backfillMs: 60_000 });
+    change(world, plain);
+  },
+  restForMs: 70_000,
+  wants: (world) =>
+    isSo(
+      world,
+      inCeph(world)?.size === 3 && inCeph(world)?.min_size === 2,
+      "the pool has other sizes",
+    ),
+});
+
 /** Pools come, change, move and go. */
 export const workloads: readonly Workload[] = [
   {
@@ -126,6 +145,11 @@ export const workloads: readonly Workload[] = [
         "the pool has its old size",
       ),
   },
+  growth("add-copies-to-pool", clusterOf()),
+  growth(
+    "add-copies-with-default-min-size",
+    clusterOf({ cephConfig: { global: { osd_pool_default_min_size: "2" } } }),
+  ),
   {
     name: "move-pool",
     from: clusterOf(),

@@ -1,0 +1,29 @@
+import { inFile } from "../in-file.mjs";
+
+const test = "src/pools/more-copies.test.ts";
+
+/** The guards before the operator raises or lowers the `min_size` of a pool. */
+export const mutants = [
+  ...inFile("src/pools/size-steps.ts", test, [
+    ["min-size-rises-at-once", "from 1 to 3", "goal.minSize <= most;", "true;"],
+    [
+      "min-size-rises-without-evidence",
+      "no mgr can count",
+      "copies.length === 0 ? 0 : pool.size",
+      "pool.size",
+    ],
+    ["min-size-falls-with-more-copies", "keeping a former", "least: pool.min_size", "least: 1"],
+  ]),
+  ...inFile("src/pools/pool-action.ts", test, [
+    ["min-size-is-left-to-ceph", "osd_pool_default_min_size 2", "if (chosen > most)", "if (false)"],
+  ]),
+  ...inFile("src/pools/look-at-copies.ts", test, [
+    ["min-size-falls-in-an-outage", "in an outage", "pg.lastEpochClean < changedIn", "true"],
+    [
+      "min-size-of-a-user-falls",
+      "a user has set",
+      "former?.size !== pool.size - 1",
+      "former === undefined",
+    ],
+  ]),
+];

@@ -1,5 +1,6 @@
 import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { MonPort } from "../../../src/ceph/mon-host.ts";
+import { monIpAnnotation } from "../../../src/daemons/names.ts";
 import { ConfigMap, Deployment, Node, Service } from "../../../src/kube/kinds.ts";
 import { powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
@@ -54,6 +55,19 @@ function startElsewhere({ user, clock }: CrashWorld, name: string, address: stri
   });
 }
 
+function requestReplacement(world: CrashWorld, id: string): void {
+  const request = { "mon.rook.io/replace": `yes-really-replace-mon-${id}` };
+  world.user.change(Deployment, mustGet(world, Deployment, `rook-ceph-mon-${id}`), (found) =>
+    withMetadata(found, { annotations: { ...found.metadata.annotations, ...request } }),
+  );
+}
+
+/** The monmap has this mon, under an address that begins so. */
+function hasMon({ sim }: CrashWorld, id: string, beginning: string): string | undefined {
+  const mon = sim.ceph.state()?.mons.find(({ name }) => name === id);
+  return mon?.host.startsWith(beginning) === true ? undefined : `no mon ${id} is at ${beginning}`;
+}
+
 const ownMons: CephClusterSpec = {
   ...three,
   ...onHost,
@@ -93,6 +107,25 @@ export const networkWorkloads: readonly Workload[] = [
     from: smallCluster(onHost),
     act: (world) => setClusterSpec(world, onPods),
     wants: listenOn("10.96.", 1),
+  },
+  {
+    name: "request-a-mon-at-another-address",
+    from: smallCluster({ ...three, ...onHost }),
+    before: ({ user }) => {
+      const node = user.get(Node, { name: "node2" });
+      if (node === undefined) throw new Error("there is no node2");
+      const annotations = { ...node.metadata.annotations, [monIpAnnotation]: "192.0.2.102" };
+      user.change(Node, node, (found) => withMetadata(found, { annotations }));
+    },
+    act: (world) => requestReplacement(world, "b"),
+    wants: (world) => hasMon(world, "d", "192.0.2.102") ?? listenOn("192.0.2.", 3)(world),
+  },
+  {
+    name: "request-a-mon-beside-the-only-one",
+    nodes: 1,
+    from: smallCluster(),
+    act: (world) => requestReplacement(world, "a"),
+    wants: (world) => hasMon(world, "b", "10.96.") ?? listenOn("10.96.", 1)(world),
   },
   {
     name: "require-msgr2-under-three-mons",

@@ -30,6 +30,7 @@ import {
   sayStranded,
   sayUnanswered,
 } from "./explain.ts";
+import { explainDifferences } from "./explain-differences.ts";
 import { settledQuorumMs } from "./network/endpoints.ts";
 import { isOnlyOutdated, type MonView } from "./observe.ts";
 import type { RefusingNode } from "./placement/place.ts";
@@ -55,7 +56,8 @@ export function resultOfMons(findings: MonFindings): StepResult<never> {
         : blocked("NotEnoughNodes", stranded);
   const outcome = withRejections(own, "StartingMons", rejected);
   if (outcome.state !== "done") return { outcome };
-  return { outcome, remarks: stranded === undefined ? [] : [stranded] };
+  const differences = explainDifferences(world.context.namespace, findings.differing);
+  return { outcome, remarks: stranded === undefined ? differences : [stranded, ...differences] };
 }
 
 function outcomeOfDecision(findings: MonFindings): Outcome {
@@ -106,6 +108,8 @@ function outcomeWithoutPlace(
   // stable for a while
   if (!isOnlyOutdated(lost))
     return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
+  if (lost.isRequested === true && !waitsToShare(plan))
+    return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
   if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
   // the successor starts on the same node as soon as the mon's Pod allows others there
   const standing = outcomeOfStanding(findings);
@@ -113,6 +117,10 @@ function outcomeWithoutPlace(
     ? waiting("ReplacingMon", sayReplacing(world, lost), recheck.moreWork)
     : standing;
 }
+
+/** Whether the next mon can start on the node of an outdated one, once that mon's Pod allows it. */
+const waitsToShare = ({ seen }: MonFindings["plan"]): boolean =>
+  seen !== undefined && "nowhere" in seen.next && seen.next.wouldBeOnSameNode === true;
 
 /** For an unchanged set of mons: pending updates and mons that are out of quorum. */
 function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {

@@ -12,7 +12,8 @@ const now = 100 * minute;
  * for two minutes, `b!!` for an hour, so it is lost. `b-` is a member that is not in the monmap
  * (yet), `b+` is only in the monmap. `b.` has only a Deployment, `b,` only a Service. `b*` uses an
  * outdated network. `@` precedes its node, for example `@gone`. `~` excludes it from
- * reconciliation. `?`: no node has taken its Pod yet.
+ * reconciliation. `?`: no node has taken its Pod yet. `^`: a user asks for its replacement, on the
+ * host network. `_`: its Pod has just stopped.
  */
 function parse(text: string): MonView[] {
   return text.split(/\s+/).map((word) => {
@@ -38,10 +39,11 @@ function parse(text: string): MonView[] {
       hasService: true,
       isUnmanaged: has("~"),
       mayRun: !has("!!") && !has(","),
-      runs: !has("!!") && !has(","),
+      runs: !has("!!") && !has(",") && !has("_"),
       keepsOthersOff: false,
       node: host === "gone" ? "gone" : host === "cordoned" ? "cordoned" : "takesPods",
       ...(has("?") ? { waitsForNode: true } : {}),
+      ...(has("^") ? { outdated: "otherNode" as const, isRequested: true as const } : {}),
       ...(has("*") ? { outdated: "sameNode" as const } : {}),
       ...(isInQuorum ? {} : { out: { since: has("!") ? since : now - 1000, pod: "ready" } }),
     };
@@ -412,5 +414,28 @@ describe("a mon makes room", () => {
         mons.map((mon) => ({ id: mon.id, hostname: mon.hostname ?? "" })),
       ),
     ).toEqual(wanted);
+  });
+});
+
+describe("a healthy mon whose successor needs its ports", () => {
+  const inTheWay = { full: true, clashing: ["c"] };
+
+  test.each<[string, string, number, MonDecision["type"]]>([
+    ["leaves the endpoints first on request", "a b c^", 3, "dismiss"],
+    ["then leaves the monmap", "a b c^+", 3, "leaveMap"],
+    ["stays without a request", "a b c*", 3, "noPlace"],
+    ["stays if it is the only one", "c^", 1, "noPlace"],
+    ["stays if only one would remain", "b c^", 2, "noPlace"],
+    ["stays while another has just stopped", "a_ b c^", 3, "hold"],
+    ["stays while a user keeps another down", "a!~ b c^", 3, "hold"],
+    ["is listed again if another leaves the quorum meanwhile", "a! b c^+", 3, "adopt"],
+  ])("%s", (_name, mons, wanted, type) => {
+    expect(decideMons(see(mons, wanted, inTheWay))).toMatchObject({ type });
+  });
+
+  test("stays in a stretch cluster", () => {
+    const seen = see("a b c^ d e", 5, { ...inTheWay, isStretched: true });
+
+    expect(decideMons(seen)).toMatchObject({ type: "noPlace" });
   });
 });

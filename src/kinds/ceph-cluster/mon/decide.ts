@@ -13,6 +13,8 @@ export interface ObservedMons {
   readonly wanted: number;
   /** Whether a node may run several mons. */
   readonly mayShareNodes: boolean;
+  /** Whether the spec asks for a stretch cluster; false if absent. */
+  readonly isStretched?: boolean;
   /** Milliseconds since 1970. */
   readonly now: number;
   /** How long the quorum has consisted of exactly these mons, in milliseconds. */
@@ -68,7 +70,7 @@ export type MonDecision =
   | { readonly type: "adopt"; readonly ids: readonly string[] }
   /**
    * The mon stops being a member. `makesWay`: before its successor exists, because the successor
-   * reuses its address.
+   * reuses its address or its ports.
    */
   | { readonly type: "dismiss"; readonly id: string; readonly makesWay?: true }
   /** A mon that is not a member leaves the monmap. */
@@ -105,6 +107,9 @@ const settledQuorumMs = 10_000;
 
 /** How long a running mon gets to join if failover has no limit. */
 const usualTimeoutMs = 600_000;
+
+/** The limits for a mon whose replacement a user asks for: they only outlast a restart. */
+const limitsOnRequest: Readonly<FailoverLimits> = { timeoutMs: 60_000, drainDelayMs: 0 };
 
 /**
  * Decides the next change. Safe for any input: with unknown facts, everything stays as it is. If
@@ -202,17 +207,38 @@ function outdatedMon(
 
 /**
  * Replaces a mon that does not match the spec, because neither its address nor its data can move.
- * The new mon joins the quorum first.
+ * The new mon joins the quorum first, except as `mayLeaveFirst` says.
  */
-function replaceOutdated(
-  { next }: ObservedMons,
-  members: readonly MonView[],
-): MonDecision | undefined {
+function replaceOutdated(seen: ObservedMons, members: readonly MonView[]): MonDecision | undefined {
+  const { next } = seen;
   const hostname = "hostname" in next ? next.hostname : next.onSameNode;
   const instead = outdatedMon(members, hostname)?.id;
   if (instead === undefined) return undefined;
   if (hostname !== undefined) return { type: "add", id: next.id, hostname, instead };
-  return { type: "noPlace", nodes: "nowhere" in next ? next.nowhere : [], instead };
+  const first = members.find((mon) => mayLeaveFirst(seen, mon));
+  if (first === undefined)
+    return { type: "noPlace", nodes: "nowhere" in next ? next.nowhere : [], instead };
+  if (makesWay(seen, first)) return { type: "dismiss", id: first.id, makesWay: true };
+  return { type: "hold", id: first.id, why: { type: "missing", ids: idsOf(notServing(seen)) } };
+}
+
+/**
+ * Whether a healthy mon may leave before its successor exists, once all mons serve:
+ *
+ * 1. A user asks for its replacement, and the successor needs its ports.
+ * 2. Two mons remain, so that no store becomes the only one.
+ * 3. The cluster is not stretched, where Ceph needs the tie-breaker and a mon in each site.
+ */
+function mayLeaveFirst({ mons, next, isStretched }: ObservedMons, mon: MonView): boolean {
+  const isInTheWay = "nowhere" in next && next.clashing.includes(mon.id);
+  const remaining = mons.filter((other) => other !== mon && other.isMember && other.isInMap);
+  return mon.isRequested === true && isInTheWay && remaining.length >= 2 && isStretched !== true;
+}
+
+/** The mons of the monmap that are out of quorum, or have stopped before Ceph has noticed. */
+function notServing({ mons }: ObservedMons): MonView[] {
+  const serves = (mon: MonView) => mon.isInQuorum && (mon.runs || mon.isExternal === true);
+  return mons.filter((mon) => mon.isInMap && !serves(mon));
 }
 
 /**
@@ -253,7 +279,8 @@ function isHeldDown({ isUnmanaged, isScaledDown = false }: MonView): boolean {
  * in quorum or never counts as lost.
  */
 export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
-  const { failover, now, quorumAgeMs } = seen;
+  const { now, quorumAgeMs } = seen;
+  const failover = mon.isRequested === true ? limitsOnRequest : seen.failover;
   if (failover === undefined || mon.out === undefined || mon.isUnmanaged) return undefined;
   const settledAt = now - quorumAgeMs + settledQuorumMs;
   if (mon.node === "gone") return now;
@@ -320,9 +347,10 @@ function majority(count: number): number {
 /**
  * Whether a lost mon has to leave before its successor starts: no other node can take the
  * successor, it would have the same address on this node, and the mons in quorum have a majority
- * without the lost one.
+ * without the lost one. For a mon in quorum, see `mayLeaveFirst`.
  */
 function makesWay(seen: ObservedMons, mon: MonView): boolean {
+  if (mon.isInQuorum) return mayLeaveFirst(seen, mon) && notServing(seen).length === 0;
   const { mons, next } = seen;
   const others = mons.filter((other) => other.isInMap && other !== mon);
   return (

@@ -1,5 +1,6 @@
 import type { ClusterEvent } from "../pass/reasons.ts";
 import { nameMon, sayOut } from "./explain.ts";
+import { asRequested } from "./network/explain-network.ts";
 import type { MonView } from "./observe.ts";
 import { fieldOfMisplaced, type MonFields } from "./placement/explain-placement.ts";
 
@@ -30,6 +31,12 @@ export function sayMonChange(change: MonChange, fields: MonFields): ClusterEvent
 
 function sayAdded(mon: string, lost: MonView | undefined, fields: MonFields): ClusterEvent {
   if (lost === undefined) return { type: "Normal", reason: "MonAdded", message: `${mon} is added` };
+  if (lost.isRequested === true)
+    return {
+      type: "Normal",
+      reason: "MonAdded",
+      message: `${mon} is added to replace ${nameMon(lost)}: ${asRequested}`,
+    };
   const outdatedBy = lost.outdated && (lost.hasOtherData === true ? "mon" : "network");
   const field = outdatedBy ?? (lost.misplaced && fieldOfMisplaced(lost.misplaced, fields));
   if (field !== undefined && lost.out === undefined)

@@ -17,8 +17,9 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { type HoldReason, lostAt } from "./decide.ts";
+import type { DifferingMon } from "./differences.ts";
 import type { MonHold } from "./hold.ts";
-import { sayOutdated, sayWayOut } from "./network/explain-network.ts";
+import { asRequested, sayOutdated, sayWayOut } from "./network/explain-network.ts";
 import { askedNetwork } from "./network/network.ts";
 import { isOnlyOutdated, type MonOut, type MonView, podOfMon } from "./observe.ts";
 import { fieldOfMisplaced, monFields, sayMisplaced } from "./placement/explain-placement.ts";
@@ -139,6 +140,7 @@ export interface MonFindings {
   readonly plan: MonPlan;
   readonly placed: readonly PlacedMon[];
   readonly rollout: Rollout<MonHold>;
+  readonly differing: readonly DifferingMon[];
 }
 
 /**
@@ -231,8 +233,10 @@ export function nameMon(
     : `mon ${mon.id}${mon.hostname === undefined ? "" : ` on ${mon.hostname}`}`;
 }
 
-/** For a lost mon that the operator removes before its successor starts. */
+/** For a mon that the operator removes before its successor starts. */
 export function sayMakesWay(mon: MonView | undefined): string {
+  if (mon?.isRequested === true)
+    return `Replacing ${nameMon(mon)}: ${asRequested}; the operator first removes it from the monmap, because the new mon on its node needs its ports`;
   const why = mon === undefined ? "" : `${whyLost(mon)}; `;
   return `Replacing ${nameMon(mon)}: ${why}the operator first removes it from the monmap, because the new mon on its node reuses its address`;
 }
@@ -241,7 +245,8 @@ export function sayMakesWay(mon: MonView | undefined): string {
 export function sayOut({ since, pod }: MonOut): string {
   switch (pod) {
     case "ready":
-      return `running but not in quorum (since ${timeOfDay(since)})`;
+      // Ceph gives the quorum's age in whole seconds, so `since` differs from pass to pass
+      return "running but not in quorum";
     case "notReady":
       return `not ready (since ${timeOfDay(since)})`;
     case "none":
@@ -353,7 +358,7 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
     const next =
       at === undefined || at <= world.now
         ? ""
-        : `; it will be replaced at ${timeOfDay(at)} unless it comes back`;
+        : `; it will be replaced ${sayWhen(mon, at, world.now)} unless it comes back`;
     const trouble = troubleOfPod(world, mon.id, placed);
     const words = troubleOf(world, plan, mon.id);
     const hasOwnStory = next !== "" || mon.isUnmanaged || mon.movedTo !== undefined;
@@ -361,6 +366,15 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
     else if (words !== undefined) single.push(`${nameMon(mon)} ${words}${next}`);
   }
   return [...sayTroubles(shared, world.now, placed.length), ...single];
+}
+
+/**
+ * When a mon counts as lost. Only a Pod that is not ready gives a time that is the same in every
+ * pass.
+ */
+function sayWhen({ out }: MonView, at: number, now: number): string {
+  if (out?.pod === "notReady") return `at ${timeOfDay(at)}`;
+  return `within ${Math.ceil((at - now) / 60_000)} min`;
 }
 
 /** The remedy for a mon's store also covers those of the mons in `among`. */

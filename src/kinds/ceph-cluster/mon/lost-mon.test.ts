@@ -321,3 +321,20 @@ test("after a reinstallation, the mons' old stores are one problem, whose first 
     ]);
   }
 });
+
+test("the message about a mon that runs out of quorum is the same in each fraction of a second", async () => {
+  const world = await startWith(4);
+  await cutPower(world, "node2");
+  // Ceph notices the loss before Kubernetes does
+  await world.clock.advance(20_000);
+  const messages = new Set<string | undefined>();
+  for (let pass = 0; pass < 12; pass += 1) {
+    await world.reconcile(request);
+    messages.add(/mon b on.*comes back/.exec((await sayOf(world)).message)?.[0]);
+    await world.clock.advance(170);
+  }
+
+  expect([...messages]).toEqual([
+    "mon b on node2 is running but not in quorum; it will be replaced within 10 min unless it comes back",
+  ]);
+});

@@ -15,6 +15,7 @@ import { boundTo, hasEnded, isReady, readySince, runningSince } from "../../../d
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
+import { monConfirmation, replaceMonAnnotation } from "../pass/mon-request.ts";
 import { apps } from "../pass/names.ts";
 import {
   type MonNetwork,
@@ -22,6 +23,7 @@ import {
   type Outdated,
   outdatedBy,
   outdatedByData,
+  outdatedWithin,
 } from "./network/network.ts";
 import { nodeAddress, nodeAddresses } from "./network/node-address.ts";
 import { locationOf, type MonLocation } from "./placement/location.ts";
@@ -73,8 +75,8 @@ export interface MonView extends MonLocation {
   /** The network that it was created for; undefined if it has no address yet. */
   readonly network?: MonNetwork;
   /**
-   * It uses another network or another place for its data than the spec requests, so the operator
-   * has to replace it.
+   * It uses another network or another place for its data than the spec requests, or a user asks
+   * for its replacement. So the operator has to replace it.
    */
   readonly outdated?: Outdated;
   /**
@@ -83,6 +85,8 @@ export interface MonView extends MonLocation {
   readonly misplaced?: Misplaced;
   /** It is outdated only because of its data. */
   readonly hasOtherData?: true;
+  /** A user asks for its replacement, and does not keep the operator from it in another way. */
+  readonly isRequested?: true;
   /**
    * The endpoints ConfigMap lists it: it is wanted. If the ConfigMap is missing: it is in the
    * monmap or, while Ceph does not answer, has a Deployment.
@@ -225,9 +229,7 @@ export function monViews(input: {
         node,
         mappedAddress: known.get(id)?.nodeAddress,
       });
-      const otherNetwork = outdatedBy(asked, network);
-      const outdated =
-        otherNetwork ?? outdatedByData(asked, location, input.claimsIn(location.zone));
+      const isUnmanaged = unmanaged.has(`mon.${id}`);
       const isInQuorum = quorum?.inQuorum.has(id) === true;
       const overdue = pods.find((pod) => overdueSince(pod, now) !== undefined)?.metadata.name;
       return {
@@ -237,15 +239,17 @@ export function monViews(input: {
         ...location,
         ...movedTo(addresses.address, network, node),
         ...(network === undefined ? {} : { network }),
-        ...(outdated === undefined
-          ? {}
-          : { outdated, ...(otherNetwork === undefined ? { hasOtherData: true } : {}) }),
+        ...outdatedOf(asked, {
+          byNetwork: outdatedBy(asked, network),
+          byData: outdatedByData(asked, location, input.claimsIn(location.zone)),
+          isRequested: !isUnmanaged && requestsReplacement(deployment),
+        }),
         isMember: isLost ? quorum.map.has(id) : known.has(id),
         isInMap: quorum?.map.has(id) === true,
         isInQuorum,
         hasDeployment: deployment !== undefined,
         hasService: services.has(id),
-        isUnmanaged: unmanaged.has(`mon.${id}`),
+        isUnmanaged,
         ...(deployment !== undefined && scaledDown(deployment)?.by === "another"
           ? { isScaledDown: true }
           : {}),
@@ -265,6 +269,27 @@ export function monViews(input: {
           : obstaclesOf(pods, node, location, objects.pods)),
       };
     });
+}
+
+/** A mon that a user has scaled to 0 stays as it is, whatever its annotation says. */
+function requestsReplacement(deployment: Stored<Deployment> | undefined): boolean {
+  if (deployment === undefined || scaledDown(deployment)?.by === "another") return false;
+  const value = deployment.metadata.annotations?.[replaceMonAnnotation];
+  return value === monConfirmation(monOf(deployment));
+}
+
+function outdatedOf(
+  asked: MonNetwork,
+  causes: {
+    readonly byNetwork: Outdated | undefined;
+    readonly byData: Outdated | undefined;
+    readonly isRequested: boolean;
+  },
+): Pick<MonView, "outdated" | "hasOtherData" | "isRequested"> {
+  const { byNetwork, byData, isRequested } = causes;
+  if (isRequested) return { outdated: byNetwork ?? outdatedWithin(asked), isRequested };
+  if (byNetwork !== undefined) return { outdated: byNetwork };
+  return byData === undefined ? {} : { outdated: byData, hasOtherData: true };
 }
 
 /**
@@ -407,6 +432,6 @@ function outOf(
     : { since: Math.min(...times), pod: "notReady" };
 }
 
-/** Whether a mon serves, and has to be replaced only because of its network. */
+/** Whether a mon serves, and has to be replaced only because it is outdated. */
 export const isOnlyOutdated = (mon: MonView): boolean =>
   mon.outdated !== undefined && mon.out === undefined;

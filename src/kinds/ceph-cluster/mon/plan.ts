@@ -131,6 +131,7 @@ function decideFrom(
     mons: views,
     wanted: spec.mon.count,
     mayShareNodes: spec.mon.allowMultiplePerNode,
+    isStretched: spec.mon.stretch !== undefined,
     now: world.now,
     quorumAgeMs: quorum.ageMs,
     failover: monFailover && {

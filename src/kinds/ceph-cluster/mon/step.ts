@@ -35,6 +35,7 @@ import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
 import { type MonDecision, makingRoom } from "./decide.ts";
 import { resultOfMons } from "./decide-outcome.ts";
+import { differingMons } from "./differences.ts";
 import { explainAddressInDoubt, explainMons, explainRejectedService } from "./explain.ts";
 import type { MonHold } from "./hold.ts";
 import { writeEndpoints } from "./network/endpoints.ts";
@@ -237,7 +238,7 @@ async function bringAbout(
       if (why !== undefined) kept.push({ object, trouble: rejectionTrouble(why, monType.fields) });
     }
   }
-  kept.push(...(await ensureClaims(context, act, placed)));
+  const claims = await ensureClaims(context, act, placed);
   const inQuorum = plan.quorum?.inQuorum ?? new Set();
   const rollout = await rollOut<MonHold>(
     world,
@@ -269,9 +270,10 @@ async function bringAbout(
     world,
     plan,
     placed,
+    differing: differingMons(context.spec, plan, claims.found),
     rollout: {
       ...rollout,
-      rejected: [...rejected, ...kept, ...(rollout.rejected ?? [])],
+      rejected: [...rejected, ...kept, ...claims.troubled, ...(rollout.rejected ?? [])],
     },
   });
 }

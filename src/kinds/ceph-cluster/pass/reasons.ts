@@ -67,7 +67,7 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node; the message names the reason for each other node",
+      "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node, or that has the annotation `mon.rook.io/replace`; the message names the reason for each other node",
     helps:
       "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
@@ -88,7 +88,7 @@ export const clusterReasons = {
   },
   ReplacingMon: {
     meaning:
-      "a mon is lost, or uses another network or node than the spec now requests ([mons](../design/mons.md)); a new mon is joining to replace it",
+      "a mon is lost, has the annotation `mon.rook.io/replace`, or uses another network or node than the spec now requests ([mons](../design/mons.md)); a new mon is joining to replace it",
     helps: "nothing, unless the message names a problem of the new mon",
   },
   RemovingMon: {
@@ -259,7 +259,7 @@ export const clusterEvents = {
   },
   MonAdded: {
     type: "Normal",
-    meaning: "the operator added a mon because `mon.count` requests more",
+    meaning: "the operator added a mon because `mon.count` requests more, or to replace one",
     helps: "–",
   },
   MonFailover: {

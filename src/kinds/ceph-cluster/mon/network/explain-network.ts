@@ -1,13 +1,18 @@
 import { monIpAnnotation } from "../../../../daemons/names.ts";
+import { replaceMonAnnotation } from "../../pass/mon-request.ts";
 import type { MonView } from "../observe.ts";
 import type { RefusingNode } from "../placement/place.ts";
 import type { MonNetwork } from "./network.ts";
 
+/** Why the operator replaces a mon on request. */
+export const asRequested = `its Deployment has the annotation ${replaceMonAnnotation}`;
+
 /** Why a healthy mon has to be replaced. */
 export function sayOutdated(
-  { network, address, hasOtherData, isOnClaim }: MonView,
+  { network, address, hasOtherData, isOnClaim, isRequested }: MonView,
   asked: MonNetwork,
 ): string {
+  if (isRequested === true) return asRequested;
   if (hasOtherData === true)
     return isOnClaim === true
       ? "its data is on a volume claim, but spec.mon requests none"
@@ -21,10 +26,11 @@ export function sayOutdated(
 
 /** What the user can do if no node can take the mon's replacement. */
 export function sayWayOut(
-  { network, hasOtherData }: MonView,
+  { network, hasOtherData, isRequested }: MonView,
   asked: MonNetwork,
   nodes: readonly RefusingNode[],
 ): string {
+  if (isRequested === true) return "add or uncordon a node, or remove the annotation";
   if (hasOtherData === true) return "add a node, or revert mon.volumeClaimTemplate";
   if (nodes.every(({ refusal }) => refusal.type === "noAddress"))
     return `give the nodes ${asked.family} addresses (or name one in annotation ${monIpAnnotation}), or revert spec.network`;

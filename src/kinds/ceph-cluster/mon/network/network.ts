@@ -61,13 +61,17 @@ export function outdatedBy(
  * without a Deployment has no data yet.
  */
 export function outdatedByData(
-  { onHost }: MonNetwork,
+  asked: MonNetwork,
   { isOnClaim }: MonLocation,
   wantsClaim: boolean,
 ): Outdated | undefined {
   if (isOnClaim === undefined || isOnClaim === wantsClaim) return undefined;
-  return onHost ? "otherNode" : "sameNode";
+  return outdatedWithin(asked);
 }
+
+/** The same for any mon whose successor uses the same network. */
+export const outdatedWithin = ({ onHost }: MonNetwork): Outdated =>
+  onHost ? "otherNode" : "sameNode";
 
 /**
  * The context for building a mon's objects, which keep the network that the mon was created for.

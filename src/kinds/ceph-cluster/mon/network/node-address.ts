@@ -1,3 +1,4 @@
+import { isIP } from "node:net";
 import { monIpAnnotation } from "../../../../daemons/names.ts";
 import { familyOf, type IpFamily, type Node } from "../../../../kube/index.ts";
 
@@ -10,7 +11,10 @@ export function nodeAddress(node: Node | undefined, family: IpFamily): string | 
   return nodeAddresses(node).find((address) => familyOf(address) === family);
 }
 
-/** All addresses of a node in the order in which mons choose. */
+/**
+ * All addresses of a node in the order in which mons choose. An annotation that is no IP address
+ * does not count.
+ */
 export function nodeAddresses(node: Node | undefined): string[] {
   const ofType = (wanted: string) =>
     (node?.status?.addresses ?? []).flatMap(({ type, address }) =>
@@ -20,5 +24,7 @@ export function nodeAddresses(node: Node | undefined): string[] {
     node?.metadata.annotations?.[monIpAnnotation] ?? [],
     ofType("InternalIP"),
     ofType("ExternalIP"),
-  ].flat();
+  ]
+    .flat()
+    .filter((address) => isIP(address) !== 0);
 }

@@ -41,7 +41,8 @@ export interface RefusingNode {
  * The node for one more mon. Without one: the reason for each node, and the nodes that could take
  * the mon if their only mon, which is out of quorum, left. `clashing` are mons out of quorum whose
  * address the new mon would get, as on the host network. No list may contain an address twice, so
- * the old mon has to leave first.
+ * the old mon has to leave first. So has a mon whose ports the new mon needs, if a user asks for its
+ * replacement or if it has never joined.
  */
 export type MonPlace =
   | { readonly hostname: string }
@@ -105,7 +106,9 @@ export function placeForMon(input: PlaceInput): MonPlace {
           inTurn.include(node),
       ),
   );
-  const clashing = present.filter((mon) => mon.out !== undefined && waits(mon)).map(({ id }) => id);
+  const clashing = present
+    .filter((mon) => (mon.out !== undefined && waits(mon)) || holdsPorts(input, present, mon))
+    .map(({ id }) => id);
   return {
     nowhere: nodes.map((node) => refusalOf(node, present, input)),
     ifRoomIsMade,
@@ -129,14 +132,29 @@ interface PlaceInput {
   readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
 }
 
-/** Whether the only use of a new mon is to replace a misplaced one. */
+/**
+ * Whether a mon on the host network is all that keeps a new one from its node, and is either
+ * requested to go or has never joined.
+ */
+function holdsPorts(input: PlaceInput, present: readonly MonView[], mon: MonView): boolean {
+  const isOnHost = input.asked.onHost && mon.network?.onHost === true;
+  const mayGo = mon.isRequested === true || !mon.isInMap;
+  if (!isOnHost || !mayGo || mon.misplaced !== undefined) return false;
+  const others = present.filter((other) => other !== mon);
+  if (others.some((other) => other.hostname === mon.hostname)) return false;
+  const node = openNodes(input, others).find((each) => hostnameOf(each) === mon.hostname);
+  return node !== undefined && takesMon(node, input);
+}
+
+/** Whether the only use of a new mon is to replace a misplaced one, or one on request. */
 function isOnlyMoving({ mons, wanted }: PlaceInput): boolean {
   const members = mons.filter((mon) => mon.isMember);
   const managed = members.filter((mon) => !mon.isUnmanaged);
   return (
     members.length >= wanted &&
-    managed.some((mon) => mon.misplaced !== undefined) &&
-    managed.every((mon) => mon.out === undefined && mon.outdated === undefined)
+    managed.some((mon) => mon.misplaced !== undefined || mon.isRequested === true) &&
+    managed.every((mon) => mon.out === undefined) &&
+    managed.every((mon) => mon.outdated === undefined || mon.isRequested === true)
   );
 }
 
@@ -206,10 +224,11 @@ function placeOnSameNode(
 ): { onSameNode?: string; wouldBeOnSameNode?: true } {
   const { id, nodes, placement, asked, zones } = input;
   // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their
-  // nodes stay unchanged
-  const going = present.filter(
-    (mon) => mon.outdated === "sameNode" && (mon.out === undefined || !mon.isInMap),
-  );
+  // nodes stay unchanged. A requested mon may be the only one that goes, so it also counts while
+  // it restarts with the new rules.
+  const going = present
+    .filter((mon) => mon.outdated === "sameNode")
+    .filter((mon) => mon.out === undefined || !mon.isInMap || mon.isRequested === true);
   const taken = hostsOf(present.filter((mon) => !going.includes(mon)));
   const isGoing = new Set(hostsOf(going));
   const find = (candidates: readonly Stored<Node>[]) => {

@@ -21,13 +21,14 @@ import { requestedClaim } from "./claim.ts";
 export const ofMons: Readonly<Selector> = { labels: { app: apps.mon } };
 
 /**
- * Ensures the volume claims of mons, before their Pods. Returns those that the API server rejects.
+ * Ensures the volume claims of mons, before their Pods. Returns those that the API server rejects,
+ * and those that existed; none unless the spec requests claims.
  */
 export async function ensureClaims(
   context: BuildContext,
   act: Act,
   placed: readonly PlacedMon[],
-): Promise<Troubled[]> {
+): Promise<{ troubled: Troubled[]; found: readonly PersistentVolumeClaim[] }> {
   const troubled: Troubled[] = [];
   let cached: readonly PersistentVolumeClaim[] | undefined;
   for (const { id, isOnClaim, zone } of placed) {
@@ -48,7 +49,7 @@ export async function ensureClaims(
         trouble: rejectionTrouble(why),
       });
   }
-  return troubled;
+  return { troubled, found: cached ?? [] };
 }
 
 /**

@@ -1,6 +1,7 @@
 import { visible } from "../../../../ceph/quote.ts";
 import { sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { plural, sayObjects } from "../../../../text.ts";
+import { sayMonRequest } from "../../pass/mon-request.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
@@ -121,6 +122,17 @@ export function sayEnded(
     replace: claims ? "; new claims take its id" : "; the next new disk of that node takes its id",
   };
   return `${goal === "remove" ? "Purged" : "Destroyed"} osd.${id} and ${done}${next[goal]}`;
+}
+
+/** What that event adds if mons run on a node that has no OSD any more; empty without mons. */
+export function sayMonsLeft(
+  namespace: string,
+  { hostname }: PlacedOsd,
+  mons: readonly string[],
+): string {
+  if (mons.length === 0) return "";
+  const requests = mons.map((id) => sayMonRequest(namespace, id)).join(" and ");
+  return `; ${hostname} has no OSD left, but still runs mon ${sayObjects(mons)}; before you remove the node, cordon it and run ${requests}`;
 }
 
 /** The remarks about annotations that request nothing. */

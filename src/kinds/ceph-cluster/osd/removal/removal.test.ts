@@ -325,6 +325,18 @@ describe("the removal of a node's OSDs", () => {
     expect(await readiness(world)).toMatch(isReady);
   });
 
+  test("names the mon that still runs on a node, when the node's last OSD is gone", async () => {
+    const world = await osdWorld(["sdb#a sdc#e", ...four.slice(1)], all);
+    for (const id of await idsOn(world, "node1")) await request(world, "remove", id);
+
+    expect(endings(world)).toEqual([
+      expect.not.stringContaining("mon a"),
+      expect.stringContaining(
+        "; node1 has no OSD left, but still runs mon a; before you remove the node, cordon it and run kubectl -n rook-ceph annotate deployment rook-ceph-mon-a mon.rook.io/replace=yes-really-replace-mon-a",
+      ),
+    ]);
+  });
+
   test("does not purge a new OSD that has got the id of a destroyed one", async () => {
     const world = await osdWorld(four, all);
     world.ceph.surround(async ({ prefix }, run) => {

@@ -47,7 +47,8 @@ import { removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
 import type { RemovalGoal } from "./decide.ts";
 import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
-import { sayEnded } from "./explain.ts";
+import { sayEnded, sayMonsLeft } from "./explain.ts";
+import { monsLeftWithout } from "./mons-left.ts";
 import { type Removal, type RemovalStage, type Removals } from "./progress.ts";
 import { isToMigrate, requestOn } from "./request.ts";
 import { type BegunRemoval, begunRemovals, relabelled, wipeJob, wipeReportOf } from "./wipe-job.ts";
@@ -419,6 +420,8 @@ async function finish(world: World, act: Act, subject: Begun): Promise<RemovalSt
   const isComplete = jobEnd(begun.job, "Complete") !== undefined;
   const report = isComplete ? wipeReportOf(await podsOfJob(act.live, begun.job)) : "nodeGone";
   await deleteStored(act.kube, Deployment, deployment);
-  act.tell({ type: "Normal", reason: "OSDDestroyed", message: sayEnded(osd, begun.goal, report) });
+  const mons = begun.goal === "remove" ? monsLeftWithout(world, subject) : [];
+  const message = sayEnded(osd, begun.goal, report) + sayMonsLeft(namespace, osd, mons);
+  act.tell({ type: "Normal", reason: "OSDDestroyed", message });
   return { type: "ending" };
 }

@@ -40,6 +40,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "What the charts leave": "test/e2e/charts.test.ts",
     "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },
+  "docs/operate/change-the-cluster.md": {
+    "Replace or move a mon": "test/e2e/long/host-network.test.ts",
+  },
   "docs/shutdown.md": {
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // with mounted volumes: test/e2e/csi/shutdown.test.ts
   },

@@ -80,12 +80,37 @@ describe("mons on the host network, one on each node", () => {
     await waitForReady();
   });
 
+  test("there, one is replaced on its own node on request", async () => {
+    const node = await nodeOfMon("e");
+    await replaceMon("e");
+    await expectMons(["f", "g", "h"], "services");
+    expect(await nodeOfMon("h")).toBe(node);
+  }, 600_000);
+
   test("and the other way round", async () => {
     await setNetwork({ provider: "host" });
-    await expectMons(["h", "i", "j"], "nodes");
+    await expectMons(["i", "j", "k"], "nodes");
     await waitForReady();
     expect((await readCephCluster()).status?.ceph?.health).not.toBe("HEALTH_ERR");
   });
+
+  test("one moves to its node's mon-ip on request, and keeps that address without the annotation", async () => {
+    const node = await nodeOfMon("i");
+    const address = "198.18.0.102";
+    await testCluster.exec(node, "ip", "address", "add", `${address}/24`, "dev", "eth0");
+    await kubectl(["annotate", "node", `node${node}`, `${monIpAnnotation}=${address}`]);
+    await expectRemark("mon.rook.io/replace=yes-really-replace-mon-i");
+
+    await replaceMon("i");
+    await expectMons(["j", "k", "l"], "nodes");
+    expect((await monMap()).addresses.get("l")).toBe(address);
+
+    await kubectl(["annotate", "node", `node${node}`, `${monIpAnnotation}-`]);
+    await expectRemark(`listens on ${address}`);
+    await deleteMonDeployments();
+    await expectMons(["j", "k", "l"], "nodes");
+    await waitForReady();
+  }, 600_000);
 
   test("addressRanges: an OSD serves clients in one network, and other OSDs in another", async () => {
     await testCluster.exec(1, "ip", "address", "add", "198.18.100.1/24", "dev", "eth0");
@@ -123,6 +148,20 @@ interface OsdAddresses {
 const hostsOf = ({ addrvec }: Addresses) => [
   ...new Set(addrvec.map(({ addr }) => addr.replace(/:\d+$/, ""))),
 ];
+
+async function replaceMon(id: string): Promise<void> {
+  const reader = await Reader.create();
+  await reader.follow("docs/operate/change-the-cluster.md", "Replace or move a mon", {
+    "mon-b": `mon-${id}`,
+  });
+  await reader.leave();
+}
+
+const expectRemark = (text: string): Promise<void> =>
+  eventually("the status has the remark", async () => {
+    const { conditions = [] } = (await readCephCluster()).status ?? {};
+    expect(conditions.find(({ type }) => type === "Ready")?.message).toContain(text);
+  });
 
 /** Returns when the Pods of the deleted Deployments are gone. */
 async function deleteMonDeployments(): Promise<void> {

@@ -120,8 +120,8 @@ function boostTerm(term) {
 function boostDocument(address, term) {
   // the long tables of the reference match almost every search, but only they explain each code
   if (address.includes("/reference/")) return term.includes("_") ? 1 : 0.6;
-  // the index of the manual and its limits touch every topic
-  if (/\/(?:limits\.html)?#/.test(address)) return 0.6;
+  // the index of the manual, the contents of its folders and its limits touch every topic
+  if (/\/(?:(?:limits|operating|disks|troubleshooting)\.html)?#/.test(address)) return 0.6;
   return /\/(?:design\/|controllers\/|repository\/|upgrades\.html)/.test(address) ? 0.4 : 1;
 }
 

@@ -25,7 +25,7 @@ import type { KubeObject } from "../../src/kube/object.ts";
 import { isForced } from "../../src/reconcile/deletion/is-forced.ts";
 import { passphraseKeyOf } from "../../src/simceph/handlers/osd-handlers.ts";
 import type { SimFilesystem } from "../../src/simceph/state/sim-filesystem.ts";
-import type { SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
+import type { SimBucket, SimRealmData } from "../../src/simceph/state/sim-realm-data.ts";
 import type { SimPool, SimState } from "../../src/simceph/state/sim-state.ts";
 import type { TypedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { Wishes } from "./wishes.ts";
@@ -176,6 +176,28 @@ function filesystemEntries(
   ];
 }
 
+/**
+ * A deleted claim gives up its bucket unless its ObjectBucket or its StorageClass says Retain, or a
+ * deleted class did. A claim that was never bound gives up only an empty bucket of no other claim.
+ */
+function isGivenUpByClaim(
+  { store, wishes }: Books,
+  { bucket, owner, objects }: Pick<SimBucket, "bucket" | "owner" | "objects">,
+): boolean {
+  const givesUp = ({ spec, status }: ObjectBucket, claim: ObjectBucketClaim) => {
+    const storageClass = store.get(StorageClass, { name: spec.storageClassName ?? "" });
+    if (spec.reclaimPolicy !== "Delete" || storageClass?.reclaimPolicy === "Retain") return false;
+    if (wishes.hadRetainingClass(claim)) return false;
+    const isOfOtherClaim = owner.startsWith("obc-") && !owner.endsWith(`-${claim.metadata.uid}`);
+    return status?.phase === "Bound" || (objects === 0 && !isOfOtherClaim);
+  };
+  const claims = wishes.deleted(ObjectBucketClaim);
+  return store
+    .list(ObjectBucket)
+    .filter(({ spec }) => spec.endpoint?.bucketName === bucket)
+    .some((record) => claims.some((claim) => isBoundTo(record, claim) && givesUp(record, claim)));
+}
+
 /** A bucket is reachable while its owner and a zone of its realm exist. */
 function realmEntries(
   { state, store, wishes }: Books,
@@ -187,18 +209,6 @@ function realmEntries(
       ...wishes.deleted(CephObjectStore, state.namespace),
       ...wishes.deleted(CephObjectZone, state.namespace),
     ]);
-  const isClaimGivenUp = (bucket: string) =>
-    store
-      .list(ObjectBucket)
-      .filter(({ spec }) => spec.endpoint?.bucketName === bucket && spec.reclaimPolicy === "Delete")
-      .filter(
-        ({ spec }) =>
-          store.get(StorageClass, { name: spec.storageClassName ?? "" })?.reclaimPolicy !==
-          "Retain",
-      )
-      .some((record) =>
-        wishes.deleted(ObjectBucketClaim).some((claim) => isBoundTo(record, claim)),
-      );
   const hasZone = [...(state.rgw?.zones.values() ?? [])].some(
     ({ realm_id }) => realm_id === state.rgw?.realms.get(realm)?.id,
   );
@@ -207,7 +217,7 @@ function realmEntries(
       const isOfAccount = accounts.has(owner);
       const isGivenUp = () =>
         isRealmGivenUp() ||
-        isClaimGivenUp(bucket) ||
+        isGivenUpByClaim({ state, store, wishes }, { bucket, owner, objects }) ||
         (isOfAccount && isAnyForced(wishes.deleted(CephObjectStoreAccount)));
       // another owner could not read the objects
       const itsOwner = objects > 0 ? `the owner ${owner} of ` : "the owner of ";

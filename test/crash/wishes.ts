@@ -1,3 +1,5 @@
+import { ObjectBucketClaim } from "../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../src/api/object-bucket-claim/storage-class.ts";
 import type { Clock } from "../../src/kube/clock.ts";
 import type { Kind, KubeObject } from "../../src/kube/object.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
@@ -22,6 +24,8 @@ export interface Wishes {
     namespace: string,
     isFor: (object: T) => boolean,
   ): T[];
+  /** Whether the claim had a StorageClass with Retain, which the operator had time to see. */
+  hadRetainingClass(claim: ObjectBucketClaim): boolean;
 }
 
 /** Follows the deletions in a simulated cluster. */
@@ -42,8 +46,17 @@ export function watchWishes(sim: SimCluster, clock: Clock): Wishes {
   ];
   const stays = (object: KubeObject) =>
     !isDeleted(object) && !isRecent(Date.parse(object.metadata.creationTimestamp ?? ""));
+  const retained = new Set<string | undefined>();
+  sim.store.subscribe((resource, { type, object }) => {
+    if (type !== "deleted" || resource.kind !== StorageClass.kind) return;
+    if (object["reclaimPolicy"] !== "Retain") return;
+    if (isRecent(Date.parse(object.metadata.creationTimestamp ?? ""))) return;
+    for (const { metadata, spec } of store.list(ObjectBucketClaim).filter(stays))
+      if (spec.storageClassName === object.metadata.name) retained.add(metadata.uid);
+  });
   return {
     deleted,
+    hadRetainingClass: ({ metadata }) => retained.has(metadata.uid),
     lastDeleted: (kind, namespace, isFor) =>
       store.list(kind, namespace).filter(stays).some(isFor)
         ? []

@@ -135,7 +135,7 @@ function refuseBucket(
       explainClaim({ type: "bucketMissing", bucket: name }),
       recheck.repair,
     );
-  const hadBucket = bound?.bucketId !== undefined || bound?.object.status?.phase === "Bound";
+  const hadBucket = bound?.bucketId !== undefined || bound?.wasBound === true;
   return hadBucket
     ? refuse("BucketMissing", { type: "bucketLost", bucket: name, store: gateway.store })
     : undefined;

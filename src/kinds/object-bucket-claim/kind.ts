@@ -14,6 +14,7 @@ import { childTraits } from "../../reconcile/child-kind.ts";
 import { workOnChild } from "../../reconcile/child-work.ts";
 import type { Holding, KindDefinition, Worked } from "../../reconcile/kind-definition.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
+import type { PassResult } from "../../reconcile/pass/pass-result.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { poolsOfStore } from "../../rgw/zone-pools.ts";
 import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
@@ -21,7 +22,8 @@ import { explainClaim } from "./explain.ts";
 import { claimReasons } from "./reasons.ts";
 import { reconcileClaim } from "./reconcile.ts";
 import { releaseClaim, releaseHandouts, removeClaim } from "./remove.ts";
-import { nameProblems, sourceOf } from "./source.ts";
+import { copyRetainOfClass } from "./retain.ts";
+import { nameProblems, type Source, sourceOf } from "./source.ts";
 
 /**
  * ObjectBucketClaim: a bucket for an application in any namespace. Its StorageClass, not its
@@ -70,9 +72,8 @@ async function workOnClaim(
   const source = await sourceOf(isDeleting ? deps.live : deps.kube, object);
   if (source === "foreign") return undefined;
   if (isDeleting) await releaseHandouts(holding);
-  const release = () => releaseClaim(holding);
   if (isDeleting && ("type" in source || source.bound === undefined))
-    return release().then(() => "released");
+    return releaseClaim(holding).then(() => "released");
   if ("type" in source)
     return {
       outcomes: [
@@ -83,6 +84,14 @@ async function workOnClaim(
         ),
       ],
     };
+  return workInCluster(holding, await copyRetainOfClass(holding, source));
+}
+
+async function workInCluster(
+  holding: Holding<ObjectBucketClaim>,
+  source: Source,
+): Promise<PassResult | "released"> {
+  const { deps, object } = holding;
   const ofConfig = await configProblems(object, deps.claimFields ?? usualClaimFields);
   return workOnChild<ObjectBucketClaim>(
     {
@@ -96,6 +105,6 @@ async function workOnClaim(
       remove: async (_world, act) =>
         source.bound === undefined ? done : removeClaim(object, act, source, source.bound),
     },
-    { ...holding, release },
+    { ...holding, release: () => releaseClaim(holding) },
   );
 }

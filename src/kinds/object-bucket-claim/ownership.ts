@@ -16,6 +16,9 @@ export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
   return user !== undefined && bucket.owner === (user.account_id || user.user_id);
 }
 
+const isGeneratedFor = ({ metadata }: ObjectBucketClaim, uid: string): boolean =>
+  uid.endsWith(`-${metadata.uid}`);
+
 /**
  * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The
  * id counts first, because earlier releases let a copy of the claim take the user. They have set no
@@ -26,7 +29,7 @@ export function isOwnUser(
   bound: Bound | undefined,
   user: RgwUser,
 ): boolean {
-  if (user.user_id.endsWith(`-${claim.metadata.uid}`)) return true;
+  if (isGeneratedFor(claim, user.user_id)) return true;
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(claim));
   if (hasMark(user, adoptionMark(claim))) return false;
   return bound?.isOfClaim === true && bound.user === user.user_id;
@@ -83,8 +86,7 @@ export function isBoundBucket(
   if (bound.isGenerated && user !== undefined && !isOwnUser(claim, bound, user)) return false;
   if (bound.isGenerated && owns(user, bucket)) return true;
   // objects that are there before the claim is bound come from the `bucketOwner`
-  const mayBeCreated =
-    owns(user, bucket) && (bound.object.status?.phase === "Bound" || objectsIn(bucket) === 0);
+  const mayBeCreated = owns(user, bucket) && (bound.wasBound || objectsIn(bucket) === 0);
   return (
     bound.isOfClaim &&
     (bound.bucketId === undefined ? mayBeCreated : bound.bucketId === bucket.marker)
@@ -101,7 +103,8 @@ export interface BoundBucket {
 
 /**
  * Whether the claim may delete the bucket or give it away. Of a `bucketOwner`'s bucket, only Delete
- * says that the claim has created it.
+ * says that the claim has created it. A claim that was never bound owns at most an empty bucket
+ * that it has created itself.
  */
 export function ownershipOfBucket(
   claim: ObjectBucketClaim,
@@ -113,5 +116,8 @@ export function ownershipOfBucket(
     return { no: "it was not created for this claim", wayOut };
   if (!bound.isGenerated && source.reclaimPolicy !== "Delete")
     return { no: `user ${bound.user} may have had it before the claim`, wayOut };
-  return { yes: "it was created for this claim" };
+  const isInherited = bound.isGenerated && !isGeneratedFor(claim, bound.user);
+  if (!bound.wasBound && (isInherited || objectsIn(bucket) > 0))
+    return { no: "the claim was never bound to it", wayOut };
+  return { yes: isInherited ? "the claim has taken it over" : "it was created for this claim" };
 }

@@ -55,6 +55,10 @@ export interface Bound {
    * successor.
    */
   readonly isOfClaim: boolean;
+  /** Whether the claim has ever had both its Secret and its ConfigMap. */
+  readonly wasBound: boolean;
+  /** Whether the claim's StorageClass exists and says Retain. */
+  readonly isRetainedByClass: boolean;
 }
 
 /** The source of a claim, or why it has none; `foreign` if another provisioner serves it. */
@@ -95,7 +99,15 @@ export async function sourceOf(
       labels: {
         [provisionerLabel]: object.metadata.labels?.[provisionerLabel] ?? "ceph.rook.io-bucket",
       },
-      bound: { object, user: binding.user, isGenerated, bucketId, isOfClaim },
+      bound: {
+        object,
+        user: binding.user,
+        isGenerated,
+        bucketId,
+        isOfClaim,
+        wasBound: object.status?.phase === "Bound",
+        isRetainedByClass: storageClass?.reclaimPolicy === "Retain",
+      },
     };
   }
   if (storageClass === undefined) {

@@ -1,11 +1,16 @@
 import * as fc from "fast-check";
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import { ObjectBucketClaim } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
 import { Secret } from "../../../src/kube/kinds.ts";
 import { isKubeError } from "../../../src/kube/kube-error.ts";
 import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import { forceDeletion } from "../../../src/reconcile/deletion/is-forced.ts";
 import { mergePatch } from "../../../src/simkube/api/merge-patch.ts";
+import { bucketClass } from "../../support/store-objects.ts";
 import { type CrashWorld, type CrashWorldState, createCrashWorld } from "../crash-world.ts";
 import { bucketsBehind } from "../data-invariants.ts";
 import { readyOf } from "../kind-promises.ts";
@@ -56,7 +61,7 @@ const restore: Act = ({ user }, { kind, backup, now }) => {
     user.create(kind, mergePatch(backup, { metadata: lost, status: null }) as KubeObject);
 };
 
-const acts = {
+const commonActs = {
   create,
   restore,
   remove,
@@ -81,6 +86,44 @@ const acts = {
     world.startOperator();
   },
 } satisfies Record<string, Act>;
+
+const removeClass: Act = ({ user }) => {
+  for (const storageClass of user.list(StorageClass)) user.remove(StorageClass, storageClass);
+};
+
+/** The reclaim policy of a StorageClass cannot change, so administrators create it again. */
+const recreateClass = (reclaimPolicy: string): Act =>
+  inTurn(removeClass, ({ user }) => {
+    user.create(StorageClass, bucketClass("buckets", reclaimPolicy, { objectStoreName: "it" }));
+  });
+
+const acts = {
+  ...commonActs,
+  retainByClass: recreateClass("Retain"),
+  deleteByClass: recreateClass("Delete"),
+  removeWithClass: inTurn(removeClass, remove),
+  retainByObjectBuckets: ({ user }) => {
+    for (const record of user.list(ObjectBucket))
+      user.change(ObjectBucket, record, (it) => ({
+        ...it,
+        spec: { ...it.spec, reclaimPolicy: "Retain" },
+      }));
+  },
+  createUnderTakenName: inTurn(({ user }, { object }) => {
+    const metadata = keyOf(object);
+    if (user.get(Secret, metadata) === undefined)
+      user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata });
+  }, create),
+} satisfies Record<string, Act>;
+
+/** What users do to a bucket claim, in a row. Single acts would rarely come in these orders. */
+const rowsOfClaims: readonly (readonly Deed[0][])[] = [
+  ["retainByObjectBuckets", "remove"],
+  ["createUnderTakenName", "remove"],
+  ["retainByClass", "removeWithClass", "deleteByClass"],
+  ["retainByClass", "remove", "deleteByClass"],
+  ["removeWithClass"],
+];
 
 /** What a user does to which object, and how many milliseconds pass afterwards. */
 type Deed = readonly [act: keyof typeof acts, actor: string, pauseMs: number];
@@ -156,21 +199,37 @@ function unlessRefused(act: () => void): void {
   }
 }
 
+/** One of these rows of acts on one of these objects, with the same pause after each act. */
+function rowOf(
+  rows: readonly (readonly Deed[0][])[],
+  actors: readonly Actor[],
+): fc.Arbitrary<Deed[]> {
+  return fc
+    .tuple(
+      fc.constantFrom(...rows),
+      fc.constantFrom(...actors.map(nameOf)),
+      fc.constantFrom(70_000, 5_000, 100, 0),
+    )
+    .map(([row, actor, pauseMs]) => row.map((act): Deed => [act, actor, pauseMs]));
+}
+
 function propertyOf(family: Family): fc.IAsyncProperty<unknown> {
-  const deed: fc.Arbitrary<Deed> = fc.tuple(
-    fc.constantFrom(...(Object.keys(acts) as Deed[0][])),
-    fc.constantFrom(...family.actors.map(nameOf)),
-    fc.constantFrom(70_000, 5_000, 100, 0),
-  );
+  const singles = (Object.keys(commonActs) as Deed[0][]).map((act) => [act]);
+  const common = rowOf(singles, family.actors);
+  const claims = family.actors.filter(({ kind }) => kind.kind === ObjectBucketClaim.kind);
+  const row = claims.length === 0 ? common : fc.oneof(common, rowOf(rowsOfClaims, claims));
   let beginning: Promise<CrashWorldState> | undefined;
   return fc.asyncProperty(
     fc.boolean(),
-    fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }),
-    async (hasData, deeds) => {
+    fc.array(row, { minLength: 1, maxLength: 16, size: "max" }),
+    async (hasData, rows) => {
       const first = family.actors
         .slice(0, Number(hasData))
         .map((actor): Deed => ["storeData", nameOf(actor), 0]);
-      await keepsData(family, await (beginning ??= beginningOf(family)), [...first, ...deeds]);
+      await keepsData(family, await (beginning ??= beginningOf(family)), [
+        ...first,
+        ...rows.flat(),
+      ]);
     },
   ) as fc.IAsyncProperty<unknown>;
 }

@@ -171,6 +171,20 @@ export const workloads: readonly Workload[] = [
     wants: has(0, 0, 0),
   },
   {
+    name: "retain-bucket-claim-by-its-class",
+    from,
+    before: withClaim("deleted"),
+    act: ({ user }) => {
+      const old = user.get(StorageClass, { name: "deleted" });
+      if (old !== undefined) user.remove(StorageClass, old);
+      user.create(StorageClass, bucketClass("deleted", "Retain"));
+    },
+    wants: (world) => {
+      const isRetained = world.user.list(ObjectBucket)[0]?.spec.reclaimPolicy === "Retain";
+      return isRetained ? has(1, 1, 1)(world) : "the ObjectBucket does not say Retain";
+    },
+  },
+  {
     name: "delete-bucket-claim-and-claim-its-retained-bucket",
     from,
     before: withClaim("kept"),

@@ -1,6 +1,7 @@
 const tests = {
   claims: "src/kinds/object-bucket-claim/ownership.test.ts",
   claim: "src/kinds/object-bucket-claim/claim.test.ts",
+  retain: "src/kinds/object-bucket-claim/retain.test.ts",
 };
 
 /** The guards before a bucket or a claim's user is removed, moved or handed out. */
@@ -243,7 +244,7 @@ export const mutants = [
     name: "claim-loses-user-to-copy",
     what: "a copy that has set its mark keeps the user of the original",
     file: "src/kinds/object-bucket-claim/ownership.ts",
-    find: "if (user.user_id.endsWith(`-${claim.metadata.uid}`)) return true;",
+    find: "if (isGeneratedFor(claim, user.user_id)) return true;",
     put: "",
     test: tests.claims,
     named: "whose UID the user has",
@@ -265,5 +266,32 @@ export const mutants = [
     put: "true",
     test: tests.claims,
     named: "could not create one",
+  },
+  {
+    name: "claim-unbound-deletes-retained",
+    what: "a claim that was never bound deletes a retained bucket",
+    file: "src/kinds/object-bucket-claim/ownership.ts",
+    find: "isInherited || ",
+    put: "",
+    test: tests.retain,
+    named: "that is empty",
+  },
+  {
+    name: "claim-unbound-deletes-objects",
+    what: "a claim that was never bound deletes what others have written",
+    file: "src/kinds/object-bucket-claim/ownership.ts",
+    find: " || objectsIn(bucket) > 0",
+    put: "",
+    test: tests.retain,
+    named: "has written",
+  },
+  {
+    name: "claim-loses-retain-with-class",
+    what: "the Retain of a StorageClass ends with the class",
+    file: "src/kinds/object-bucket-claim/retain.ts",
+    find: "!bound.isRetainedByClass",
+    put: "true",
+    test: tests.retain,
+    named: "after its own deletion",
   },
 ];

@@ -200,9 +200,10 @@ describe("the bucket of a claim", () => {
     const sids = () => data.buckets.get("photos")?.policy?.match(/(?<="Sid":")[^"]+/g);
     const owner = "obc-bucket-owner";
     const guest = holder("apps-two/guest")?.user_id;
+    const denial = `obc-no-legal-holds-${guest}`;
 
     expect(await patch(Claim, "apps/one", { additionalConfig: { bucketPolicy } })).toBe(ready);
-    expect(sids()).toEqual(["public", owner, guest]);
+    expect(sids()).toEqual(["public", owner, guest, denial]);
     expect(data.buckets.get("photos")).toMatchObject({
       lifecycle: expect.stringContaining("<Days>3<"),
       bucket_quota: quotaOf(1024),
@@ -214,7 +215,7 @@ describe("the bucket of a claim", () => {
     ).toMatch(/^InvalidSpec/);
     await patch(Claim, "apps/one", { additionalConfig: null });
     expect([sids(), data.buckets.get("photos")]).toMatchObject([
-      [owner, guest],
+      [owner, guest, denial],
       { lifecycle: undefined, bucket_quota: quotaOf() },
     ]);
     await remove(Claim, "apps-two/guest");

@@ -18,7 +18,7 @@ export async function policyIn(json: string | undefined): Promise<Policy> {
 
 /**
  * What a claim may do in a shared bucket: everything with objects, and nothing to the bucket's
- * settings.
+ * settings. `withHoldsDenied` recognizes the statements of all releases by this list.
  */
 const sharedActions: readonly string[] = [
   "s3:ListBucket*",
@@ -65,6 +65,26 @@ function accessOf(Sid: string, bucket: string, uid: string): Statement {
   };
 }
 
+/** The `Sid` of a guest's denial has the form of a claim's user, so `keepingAccess` keeps it. */
+const denialSid = (uid: string) => `obc-no-legal-holds-${uid}`;
+
+/**
+ * The policy in which a guest can neither set nor lift a legal hold. A guest whose statement comes
+ * from Rook, or was edited, keeps its rights.
+ *
+ * RGW takes an action that no statement names from the object's ACL, and a guest may write ACLs. So
+ * it is not enough to leave the action out.
+ */
+export function withHoldsDenied(policy: Policy, bucket: string, uid: string): Policy {
+  const statements = statementsOf(policy);
+  const access = accessOf(uid, bucket, uid);
+  const Sid = denialSid(uid);
+  const isUnedited = statements.some((statement) => isDeepStrictEqual(statement, access));
+  if (!isUnedited || statements.some((statement) => statement?.["Sid"] === Sid)) return policy;
+  const denial = { ...access, Sid, Effect: "Deny", Action: ["s3:PutObjectLegalHold"] };
+  return withStatements(policy, [...statements, denial]);
+}
+
 /** It has the form of a claim's user, so that `keepingAccess` keeps the statement. */
 const ownerSid = "obc-bucket-owner";
 
@@ -79,21 +99,27 @@ export function withOwner(policy: Policy, bucket: string, owner: string): Policy
     : withStatements(policy, [...statementsOf(policy), accessOf(ownerSid, bucket, owner)]);
 }
 
-/** The policy in which the statement of `withOwner`, if it has one, names this owner. */
+/**
+ * The policy in which the statement of `withOwner`, if it has one, names this owner. An owner who
+ * was a guest gets the legal holds back.
+ */
 export function withNewOwner(policy: Policy, bucket: string, owner: string): Policy {
   return withStatements(
     policy,
-    statementsOf(policy).map((statement) =>
-      statement?.["Sid"] === ownerSid ? accessOf(ownerSid, bucket, owner) : statement,
-    ),
+    statementsOf(policy)
+      .filter((statement) => statement?.["Sid"] !== denialSid(owner))
+      .map((statement) =>
+        statement?.["Sid"] === ownerSid ? accessOf(ownerSid, bucket, owner) : statement,
+      ),
   );
 }
 
-/** The policy without the statement of `withAccess`. */
+/** The policy without the statements of `withAccess` and `withHoldsDenied`. */
 export function withoutAccess(policy: Policy, uid: string): Policy {
+  const sids: unknown[] = [uid, denialSid(uid)];
   return withStatements(
     policy,
-    statementsOf(policy).filter((statement) => statement?.["Sid"] !== uid),
+    statementsOf(policy).filter((statement) => !sids.includes(statement?.["Sid"])),
   );
 }
 

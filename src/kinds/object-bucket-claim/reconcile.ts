@@ -42,7 +42,7 @@ import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
-import { withAccess, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
+import { withAccess, withHoldsDenied, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
@@ -326,17 +326,11 @@ async function ensureAccess(
   ]);
   if (bucket === undefined || (owns(user, bucket) && former === uid))
     return { outcome: done, found, remarks };
-  const isChanged = await changeSharedPolicy(act, gateway, bucket, (policy) =>
-    withAccess(
-      withOwner(
-        former === uid ? policy : withoutAccess(policy, former),
-        source.bucket,
-        bucket.owner,
-      ),
-      source.bucket,
-      uid,
-    ),
-  );
+  const isChanged = await changeSharedPolicy(act, gateway, bucket, (policy) => {
+    const cleared = former === uid ? policy : withoutAccess(policy, former);
+    const opened = withAccess(withOwner(cleared, source.bucket, bucket.owner), source.bucket, uid);
+    return owns(user, bucket) ? opened : withHoldsDenied(opened, source.bucket, uid);
+  });
   if (isChanged) return { outcome: done, found, remarks };
   return {
     outcome: blocked(

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import { CephConnection } from "../../../src/csi/configure/ceph-connection.ts";
-import { type Policy, withoutAccess } from "../../../src/kinds/object-bucket-claim/policy.ts";
 import type { SimClusterState } from "../../../src/simceph/sim-cluster.ts";
 import type { SimState } from "../../../src/simceph/state/sim-state.ts";
 import { fieldsOf, type SimObject } from "../../../src/simkube/api/sim-object.ts";
@@ -78,7 +77,7 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
       ]),
       ...named(buckets, ([name, bucket]) => [
         `bucket ${name} of ${realm}`,
-        { ...bucket, policy: withoutOwner(bucket.policy) },
+        { ...bucket, policy: withoutAddedStatements(bucket.policy) },
       ]),
       ...named(accounts, ([id, { email = "", ...account }]) => [
         `account ${id} of ${realm}`,
@@ -92,9 +91,16 @@ function ofGateways({ rgw, realmData }: SimState): Fact[] {
   ];
 }
 
-/** An update gives the owner of a shared bucket access to the objects of its guests. */
-const withoutOwner = (policy: string | undefined) =>
-  policy && withoutAccess(JSON.parse(policy) as Policy, "obc-bucket-owner");
+/**
+ * An update gives the owner of a shared bucket access to the objects of its guests, and denies the
+ * guests legal holds.
+ */
+function withoutAddedStatements(policy: string | undefined): object | undefined {
+  if (policy === undefined) return undefined;
+  const { Statement, ...rest } = JSON.parse(policy) as { Statement: { Sid?: string }[] };
+  const added = /^obc-(bucket-owner$|no-legal-holds-)/;
+  return { ...rest, Statement: Statement.filter(({ Sid = "" }) => !added.test(Sid)) };
+}
 
 /**
  * By kind: the fields of the spec that clients or data depend on. An object of these kinds also

@@ -3,11 +3,13 @@ import {
   ObjectBucketClaim as Claim,
   ObjectBucket,
 } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
 import { getBucket, purgeBucket, removeEmptyBucket } from "../../../src/ceph/gateway/buckets.ts";
 import { askGateway, type GatewayRequest, refusalCode } from "../../../src/ceph/gateway/gateway.ts";
 import { parseXml, textOf } from "../../../src/ceph/gateway/xml.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
 import { lockFor } from "../../support/object-lock.ts";
+import { bucketClass } from "../../support/store-objects.ts";
 import { claimOf, createScene, ready } from "../support/claims-alone.ts";
 import { installPackage } from "../support/install-package.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
@@ -149,7 +151,7 @@ describe.each([
     expect(await getBucket(ceph, gateway, "purged")).toBeUndefined();
   });
 
-  test("lets a sharer hide and hold versions, and nobody delete one in the mode COMPLIANCE", async () => {
+  test("lets a sharer hide versions, and nobody delete one in the mode COMPLIANCE", async () => {
     const owner = "owner";
     const guest = "apps/guest";
     await scene.create(Claim, owner, claimOf("photos", { bucketObjectLock }));
@@ -161,16 +163,48 @@ describe.each([
     const denied = "AccessDenied";
     expect([await deletion(owner, "a"), await deletion(guest, "b")]).toEqual([denied, denied]);
 
-    const hold = {
-      parameters: { "legal-hold": "" },
-      body: "<LegalHold><Status>ON</Status></LegalHold>",
-    };
-    expect(await ask(guest, { method: "PUT", path: "/photos/a", ...hold })).toBe("");
     expect(await ask(guest, { method: "DELETE", path: "/photos/a" })).toBe("");
 
     const additionalConfig = { bucketObjectLock: lockFor({ Mode: "GOVERNANCE", Years: 1 }) };
     expect(await scene.patch(Claim, owner, { additionalConfig })).toBe(ready);
     expect(await deletion(owner, "c")).toBe("");
     expect(await deletion(guest, "d")).toBe(major >= 20 ? denied : "");
+  });
+
+  test("lets only the owner change a legal hold, whoever has written the version", async () => {
+    const owner = "holder";
+    const guest = "apps/visitor";
+    const config = { bucketObjectLock: { ObjectLockEnabled: "Enabled" } };
+    await scene.create(Claim, owner, claimOf("held", config));
+    await scene.kube.create(StorageClass, bucketClass("held", "Delete", { bucketName: "held" }));
+    await scene.create(Claim, guest, { storageClassName: "held" });
+
+    for (const [key, writer] of Object.entries({ a: owner, b: guest })) {
+      const path = `/held/${key}`;
+      const versionId = await store(writer, "held", key);
+      const hold = (claim: string, status: string) =>
+        ask(claim, {
+          method: "PUT",
+          path,
+          parameters: { "legal-hold": "", versionId },
+          body: `<LegalHold><Status>${status}</Status></LegalHold>`,
+        });
+      const deletion = () => ask(guest, { method: "DELETE", path, parameters: { versionId } });
+
+      expect([await hold(guest, "ON"), await hold(owner, "ON")]).toEqual(["AccessDenied", ""]);
+      expect([await hold(guest, "OFF"), await deletion()]).toEqual([
+        "AccessDenied",
+        "AccessDenied",
+      ]);
+      expect([await hold(owner, "OFF"), await deletion()]).toEqual(["", ""]);
+    }
+
+    // RGW does not check the right for a hold that comes with an upload; the manual says so
+    const path = "/held/c";
+    const withHold = { "x-amz-object-lock-legal-hold": "ON" };
+    await ask(guest, { method: "PUT", path, parameters: withHold, body: "text" });
+    expect(await ask(owner, { method: "GET", path, parameters: { "legal-hold": "" } })).toContain(
+      "<Status>ON",
+    );
   });
 });

@@ -2,6 +2,7 @@ const tests = {
   claims: "src/kinds/object-bucket-claim/ownership.test.ts",
   claim: "src/kinds/object-bucket-claim/claim.test.ts",
   retain: "src/kinds/object-bucket-claim/retain.test.ts",
+  sharing: "src/kinds/object-bucket-claim/sharing.test.ts",
 };
 
 /** The guards before a bucket or a claim's user is removed, moved or handed out. */
@@ -293,5 +294,14 @@ export const mutants = [
     put: "true",
     test: tests.retain,
     named: "after its own deletion",
+  },
+  {
+    name: "claim-guest-lifts-holds",
+    what: "a guest can lift the owner's legal holds",
+    file: "src/kinds/object-bucket-claim/reconcile.ts",
+    find: "withHoldsDenied(opened, source.bucket, uid)",
+    put: "opened",
+    test: tests.sharing,
+    named: "are denied to a guest",
   },
 ];

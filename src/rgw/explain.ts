@@ -1,4 +1,5 @@
 import { forceDeletion } from "../reconcile/deletion/is-forced.ts";
+import { counted } from "../text.ts";
 
 /** Facts to report about the pools of a zone. */
 export type ZonePoolFact =
@@ -35,4 +36,14 @@ export function explainZonePools(zone: string, fact: ZonePoolFact): string {
 /** Why a deletion waits for buckets with object lock, and both ways out. */
 export function explainLockedBuckets(wayToKeep: string): string {
   return `the operator does not empty such a bucket, even by force. Delete all its versions, delete markers and uploads once their locks have ended; or, to keep the bucket, ${wayToKeep}`;
+}
+
+/** The progress of a purge. */
+export function explainPurge(bucket: string, left: number): string {
+  return `RGW is deleting bucket ${bucket}, which has ${counted(left, "object")} left`;
+}
+
+/** A purge that got no answer, and did not lower the count. `words` are those of the error. */
+export function explainStalledPurge(bucket: string, left: number, words: string): string {
+  return `The deletion of bucket ${bucket} shows no progress, with ${counted(left, "object")} left (${words}); if this lasts, stop the clients that write to it, and check Ceph with jackdaw status`;
 }

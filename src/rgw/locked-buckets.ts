@@ -1,31 +1,26 @@
 import {
   bucketPath,
-  purgeBucket,
   type RgwBucket,
   removeEmptyBucket,
+  versionsAndUploadsIn,
 } from "../ceph/gateway/buckets.ts";
 import type { Gateway } from "../ceph/gateway/gateway.ts";
-import type { Permit } from "../ceph/permit.ts";
 import { type Dependents, sayAllDependents } from "../reconcile/deletion/dependents.ts";
 import type { Refusal } from "../reconcile/deletion/gate.ts";
-import { done, recheck } from "../reconcile/pass/outcome.ts";
+import { done, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import { explainLockedBuckets } from "./explain.ts";
+import { ensurePurge, type Purger } from "./purge.ts";
 
 const mayHaveLock = ({ object_lock_enabled }: RgwBucket): boolean => object_lock_enabled !== false;
-
-/** The category `rgw.none` has no data, and its count can stay wrong in a bucket that is empty. */
-function hasVersionsOrUploads({ usage }: RgwBucket): boolean {
-  return Object.entries(usage).some(
-    ([category, { num_objects }]) => category !== "rgw.none" && num_objects > 0,
-  );
-}
 
 /**
  * The buckets that have object lock and any version, as dependents for the gate: force must not
  * give them up. `wayToKeep` is a clause that says how the deletion can end without them.
  */
 export function lockedBuckets(buckets: readonly RgwBucket[], wayToKeep: string): Dependents[] {
-  const locked = buckets.filter((bucket) => mayHaveLock(bucket) && hasVersionsOrUploads(bucket));
+  const locked = buckets.filter(
+    (bucket) => mayHaveLock(bucket) && versionsAndUploadsIn(bucket) > 0,
+  );
   return locked.length === 0 ? [] : [asDependents(locked, wayToKeep)];
 }
 
@@ -34,13 +29,13 @@ export function lockedBuckets(buckets: readonly RgwBucket[], wayToKeep: string):
  * a purge ignores locks, and a version may have come since the gate has counted.
  */
 export async function deleteUnlessLocked(
-  permit: Permit,
+  { permit, pause }: Purger,
   gateway: Gateway,
   { bucket, uid }: { readonly bucket: RgwBucket; readonly uid: string },
   wayToKeep: string,
-): Promise<Refusal | typeof done> {
+): Promise<Refusal | StepOutcome<string>> {
   const path = bucketPath(bucket.bucket, uid);
-  if (!mayHaveLock(bucket)) return purgeBucket(permit, gateway, path).then(() => done);
+  if (!mayHaveLock(bucket)) return ensurePurge({ permit, pause }, gateway, path, bucket);
   if (await removeEmptyBucket(permit, gateway, path)) return done;
   const dependents = [asDependents([bucket], wayToKeep)];
   return {

@@ -173,7 +173,8 @@ export async function createTestWorld({
     live: kube,
     connector: ceph,
     events: { record: (about, note) => void notes.push({ about: about.kind, note }) },
-    clock,
+    // a test awaits each pass, so nothing else would end a pause within it
+    clock: { ...clock, sleep: (ms) => clock.advance(ms) },
     log: silentLogger,
     random,
     daemonTypes,

@@ -31,6 +31,15 @@ export function objectsIn({ usage }: RgwBucket): number {
 }
 
 /**
+ * Like `objectsIn`, without the category `rgw.none`. That has no data, and its count can stay wrong
+ * in a bucket that is empty.
+ */
+export function versionsAndUploadsIn(bucket: RgwBucket): number {
+  const { "rgw.none": _, ...usage } = bucket.usage;
+  return objectsIn({ ...bucket, usage });
+}
+
+/**
  * The name of a user's bucket for Admin Ops: `team/photos` for the user `team$bob`, because each
  * tenant has its own names.
  */

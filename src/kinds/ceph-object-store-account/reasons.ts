@@ -1,6 +1,7 @@
 import { handOutReasons } from "../../reconcile/hand-out.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
+import { purgeReasons } from "../../rgw/purge.ts";
 
 /** Reasons of a CephObjectStoreAccount's conditions, in addition to those of every kind. */
 export const storeAccountReasons = {
@@ -20,5 +21,6 @@ export const storeAccountReasons = {
     helps:
       "list them with `radosgw-admin`; the account stays until their owners have removed or moved them",
   },
+  ...purgeReasons,
   ...handOutReasons,
 } as const satisfies Meanings;

@@ -73,7 +73,7 @@ async function removeOwnAccount(
   if (isForced(object))
     for (const bucket of await readBuckets(act, gateway, owner.uid)) {
       const outcome = await deleteUnlessLocked(
-        permit,
+        { permit, pause: act.pause },
         gateway,
         { bucket, uid: owner.uid },
         wayToKeep,

@@ -2,6 +2,7 @@ import { handOutReasons } from "../../reconcile/hand-out.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
+import { purgeReasons } from "../../rgw/purge.ts";
 
 /** Reasons of an ObjectBucketClaim's conditions, in addition to those of every kind. */
 export const claimReasons = {
@@ -31,6 +32,7 @@ export const claimReasons = {
       "RGW refuses to create the bucket, or refuses its policy, lifecycle, versioning or object lock, or drops a part of a lifecycle rule, which then stays disabled; or the bucket has another placement or storage class than the claim asks for",
     helps: "see the message",
   },
+  ...purgeReasons,
   ...handOutReasons,
   ...healthReasons,
 } as const satisfies Meanings;

@@ -115,7 +115,12 @@ async function deleteBucket(
     isForced: isForced(claim),
   });
   if (permit.state !== "permitted") return leaveOrWait(act, permit);
-  return deleteUnlessLocked(permit, gateway, { bucket, uid: bound.user }, wayToKeep);
+  return deleteUnlessLocked(
+    { permit, pause: act.pause },
+    gateway,
+    { bucket, uid: bound.user },
+    wayToKeep,
+  );
 }
 
 /**

@@ -63,6 +63,11 @@ export interface Act
    * status as it is. Other events follow a change of the status, as `notes` of a step.
    */
   readonly record: (event: KindEvent) => void;
+  /**
+   * Pauses between two samples of something that only its change reveals. To wait for an event, a
+   * step returns `waiting` instead. Rejects if the pass is aborted.
+   */
+  readonly pause: (ms: number) => Promise<void>;
   /** The first type of daemons with a lower turn that restarts or has to. */
   readonly restartsBefore: (turn: number) => Promise<string | undefined>;
 }
@@ -89,6 +94,7 @@ export function actOf(
       return object as Stored<typeof object>;
     },
     record: (event) => deps.events.record(object, event),
+    pause: (ms) => deps.clock.sleep(ms, signal),
     restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),
   };
 }

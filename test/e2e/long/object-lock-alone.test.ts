@@ -4,10 +4,13 @@ import {
   ObjectBucket,
 } from "../../../src/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../../src/api/object-bucket-claim/storage-class.ts";
+import type { Ceph, S3Keys } from "../../../src/ceph/ceph.ts";
+import { CephError } from "../../../src/ceph/ceph-error.ts";
 import { getBucket, purgeBucket, removeEmptyBucket } from "../../../src/ceph/gateway/buckets.ts";
 import { askGateway, type GatewayRequest, refusalCode } from "../../../src/ceph/gateway/gateway.ts";
 import { parseXml, textOf } from "../../../src/ceph/gateway/xml.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
+import { systemClock } from "../../../src/kube/index.ts";
 import { lockFor } from "../../support/object-lock.ts";
 import { bucketClass } from "../../support/store-objects.ts";
 import { claimOf, createScene, ready } from "../support/claims-alone.ts";
@@ -59,6 +62,24 @@ async function store(claim: string, bucket: string, key: string): Promise<string
   const version = parseXml(listing).children.find((each) => textOf(each, "Key") === key);
   if (version === undefined) throw new Error(`${key} is not in ${listing}`);
   return textOf(version, "VersionId");
+}
+
+/** Sends signed requests with curl, and returns its exit code. */
+async function curl({ accessKey, secretKey }: S3Keys, flags: string, path: string) {
+  const script = `curl --silent --fail ${flags} --aws-sigv4 aws:amz:us-east-1:s3 --user "$1" \
+    --header x-amz-content-sha256:UNSIGNED-PAYLOAD --header content-type:text/plain "$2"; echo $?`;
+  const url = alone.gateway.url + path;
+  return Number(await alone.exec("sh", "-c", script, "curl", `${accessKey}:${secretKey}`, url));
+}
+
+/**
+ * Purges the bucket `large` with so short a time limit that a few thousand objects exceed it. It
+ * uses curl, because `alone.ceph` cannot be used after a timeout.
+ */
+async function purgeUntilTimeout(): Promise<never> {
+  const path = "/admin/bucket?bucket=large&purge-objects=true";
+  const exitCode = await curl(alone.gateway.keys, "--request DELETE --max-time 0.3", path);
+  throw new CephError(exitCode === 28 ? "timedOut" : "EIO", "rgw bucket rm", `curl: ${exitCode}`);
 }
 
 describe.each([
@@ -149,6 +170,31 @@ describe.each([
     expect((await getBucket(ceph, gateway, "purged"))?.usage["rgw.main"]?.num_objects).toBe(2);
     await purgeBucket(permitted(ceph), gateway, "purged");
     expect(await getBucket(ceph, gateway, "purged")).toBeUndefined();
+  });
+
+  test("gets one purge, which goes on after its timeout, and shows the objects left", async () => {
+    let purges = 0;
+    const command: Ceph["command"] = (request, options) => {
+      if (request.prefix !== "rgw bucket rm") return alone.ceph.command(request, options);
+      purges += 1;
+      return purgeUntilTimeout();
+    };
+    const { world, create, remove, pass, keysOf } = await createScene({
+      ...alone,
+      ceph: { ...alone.ceph, command },
+    });
+    world.dependencies.clock.sleep = (ms) => systemClock.sleep(ms);
+    await create(Claim, "apps/large", claimOf("large"));
+    const uploads = "--request PUT --data x --parallel --parallel-max 8";
+    expect(await curl(await keysOf("apps/large"), uploads, "/large/[1-8000]")).toBe(0);
+
+    const message = await remove(Claim, "apps/large");
+
+    expect(message).toMatch(/^PurgingBucket: .* has \d+ objects? left$/);
+    expect(purges).toBe(1);
+    while ((await getBucket(alone.ceph, alone.gateway, "large")) !== undefined)
+      await systemClock.sleep(1000);
+    expect([await pass(Claim, "apps/large"), purges]).toEqual(["gone", 1]);
   });
 
   test("lets a sharer hide versions, and nobody delete one in the mode COMPLIANCE", async () => {

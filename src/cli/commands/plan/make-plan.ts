@@ -147,7 +147,8 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const dependencies = dependenciesFor(options, store, {
     copied,
     copiedLater,
-    clock,
+    // the clock advances only between rounds, so a pause within a pass would never end
+    clock: { ...clock, sleep: async () => {} },
     events,
     connector: ceph.connector,
   });

@@ -3,6 +3,7 @@ const tests = {
   claim: "src/kinds/object-bucket-claim/claim.test.ts",
   retain: "src/kinds/object-bucket-claim/retain.test.ts",
   sharing: "src/kinds/object-bucket-claim/sharing.test.ts",
+  purge: "src/rgw/purge.test.ts",
 };
 
 /** The guards before a bucket or a claim's user is removed, moved or handed out. */
@@ -303,5 +304,23 @@ export const mutants = [
     put: "opened",
     test: tests.sharing,
     named: "are denied to a guest",
+  },
+  {
+    name: "bucket-purges-pile-up",
+    what: "each pass sends another purge of a large bucket",
+    file: "src/rgw/purge.ts",
+    find: "sample < before",
+    put: "false",
+    test: tests.purge,
+    named: "is sent once",
+  },
+  {
+    name: "bucket-purge-follows-name",
+    what: "a purge hits a stranger's new bucket of the same name",
+    file: "src/rgw/purge.ts",
+    find: "found?.marker === bucket.marker",
+    put: "found !== undefined",
+    test: tests.purge,
+    named: "spares another",
   },
 ];

@@ -205,6 +205,8 @@ function stallOf(
       appOf(job) !== apps.version && appOf(job) !== apps.prepare && (job.status?.active ?? 0) > 0,
   );
   if (object === cluster && isWiping) return undefined;
+  // the operator gives this reason only while the number of objects falls
+  if (reason === "PurgingBucket") return undefined;
   // the daemons of all kinds are updated in one order
   const hasDaemons = (definition.daemonTypes ?? []).length > 0;
   if (hasDaemons && hasDrainedDaemons(seen)) return undefined;

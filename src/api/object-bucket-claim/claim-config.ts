@@ -25,14 +25,18 @@ export const usualClaimFields: readonly ClaimField[] = ["maxObjects", "maxSize"]
 export type ClaimConfig = Readonly<Partial<Record<ClaimField, string>>>;
 
 /**
- * The known keys of an `additionalConfig`, without empty ones. A number, or a policy in YAML,
- * becomes the text that Rook requires.
+ * The known keys of an `additionalConfig`, without empty and `ignored` ones. A number, or a policy
+ * in YAML, becomes the text that Rook requires.
  */
-export function configOf(given: Readonly<Record<string, unknown>> | null | undefined): ClaimConfig {
+export function configOf(
+  given: Readonly<Record<string, unknown>> | null | undefined,
+  ignored: readonly ClaimField[] = [],
+): ClaimConfig {
   const textOf = (value: unknown) =>
     typeof value === "string" ? value.trim() : JSON.stringify(value);
   return Object.fromEntries(
     claimFields
+      .filter((field) => !ignored.includes(field))
       .map((field) => [field, textOf(given?.[field] ?? "")] as const)
       .filter(([, text]) => text !== ""),
   );
@@ -61,12 +65,28 @@ export function misspelledFields({
   });
 }
 
-/** Problems of a claim's `additionalConfig`, each with a remedy. */
+/**
+ * The keys of a claim that the operator does not allow, and that have no effect instead of stopping
+ * the claim. A bucket may be unable to get object lock later, so that key still stops a new claim.
+ */
+export function ignoredFields(
+  { spec }: ObjectBucketClaim,
+  { allowed, wasBound }: { readonly allowed: readonly string[]; readonly wasBound: boolean },
+): ClaimField[] {
+  const config = configOf(spec.additionalConfig);
+  const harmless: ClaimField[] = wasBound
+    ? ["bucketVersioning", "bucketObjectLock"]
+    : ["bucketVersioning"];
+  return harmless.filter((field) => config[field] !== undefined && !allowed.includes(field));
+}
+
+/** Problems of a claim's `additionalConfig` without the `ignored` keys, each with a remedy. */
 export async function configProblems(
   { spec }: ObjectBucketClaim,
   allowed: readonly string[],
+  ignored: readonly ClaimField[] = [],
 ): Promise<SpecProblem[]> {
-  const config = configOf(spec.additionalConfig);
+  const config = configOf(spec.additionalConfig, ignored);
   const documents =
     (config.bucketPolicy ?? config.bucketLifecycle ?? config.bucketObjectLock) === undefined
       ? undefined

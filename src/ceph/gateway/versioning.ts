@@ -55,8 +55,8 @@ export async function getObjectLock(
 
 /**
  * Replaces the default retention; existing versions keep theirs. A bucket without object lock gets
- * it for good if its versioning is enabled and RGW has Ceph 20. Otherwise RGW refuses with
- * `InvalidBucketState`.
+ * it for good if its versioning is enabled and RGW has Ceph 19.2.3 or later. Otherwise RGW refuses
+ * with `InvalidBucketState`.
  */
 export async function setObjectLock(
   ceph: Ceph,

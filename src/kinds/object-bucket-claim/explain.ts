@@ -25,6 +25,7 @@ export type ClaimFact =
   | { readonly type: "ownerMissing"; readonly user: string }
   | { readonly type: "ownerWithoutKey"; readonly bucket: string }
   | { readonly type: "versioningLocked" | "lockTooLate"; readonly bucket: string }
+  | { readonly type: "notAllowed"; readonly field: ClaimField }
   | { readonly type: "misspelled"; readonly key: string; readonly field: string }
   | {
       readonly type: "placedElsewhere";
@@ -96,9 +97,11 @@ export function explainClaim(fact: ClaimFact): string {
     case "versioningLocked":
       return `spec.additionalConfig.bucketVersioning is Suspended, but bucket ${fact.bucket} has object lock, which needs versioning and cannot be turned off; use Enabled, or remove the key`;
     case "lockTooLate":
-      return `spec.additionalConfig.bucketObjectLock cannot be set, because bucket ${fact.bucket} was created without object lock. With Ceph 20 or later, also set bucketVersioning to Enabled; with an older Ceph, remove the key, and copy the objects to a new claim that has it`;
+      return `spec.additionalConfig.bucketObjectLock cannot be set, because bucket ${fact.bucket} was created without object lock. With Ceph 19.2.3 or later, also set bucketVersioning to Enabled; with an older Ceph, remove the key, and copy the objects to a new claim that has it`;
     case "ruleChanged":
       return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
+    case "notAllowed":
+      return `spec.additionalConfig.${fact.field} has no effect, because the operator does not allow it; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`;
     case "misspelled":
       return `${visible(fact.key)} in additionalConfig has no effect; write ${fact.field}`;
     case "notOwn":

@@ -1,6 +1,7 @@
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import {
   configProblems,
+  ignoredFields,
   unknownFields,
   usualClaimFields,
 } from "../../api/object-bucket-claim/claim-config.ts";
@@ -92,14 +93,17 @@ async function workInCluster(
   source: Source,
 ): Promise<PassResult | "released"> {
   const { deps, object } = holding;
-  const ofConfig = await configProblems(object, deps.claimFields ?? usualClaimFields);
+  const allowed = deps.claimFields ?? usualClaimFields;
+  const ignored = ignoredFields(object, { allowed, wasBound: source.bound?.wasBound === true });
+  const ofConfig = await configProblems(object, allowed, ignored);
   return workOnChild<ObjectBucketClaim>(
     {
       kind: ObjectBucketClaim,
       clusterNamespace: () => source.store.namespace,
       holdsItself: true,
       problems: (claim) => [...nameProblems(claim, source), ...ofConfig],
-      reconcile: (world, act, steps) => reconcileClaim(world, act, steps, source).then(() => ({})),
+      reconcile: (world, act, steps) =>
+        reconcileClaim(world, act, steps, { source, ignored }).then(() => ({})),
       pools: async (_world, { kube }) =>
         poolsOfStore(kube, await kube.get(CephObjectStore, source.store)),
       remove: async (_world, act) =>

@@ -41,6 +41,7 @@ import {
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
+import { warnOfIgnored } from "./ignored-keys.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withHoldsDenied, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
@@ -65,12 +66,13 @@ export async function reconcileClaim(
   world: World,
   act: Act,
   { run, report, hold }: HoldingSteps<ObjectBucketClaim>,
-  source: Source,
+  { source, ignored }: { readonly source: Source; readonly ignored: readonly ClaimField[] },
 ): Promise<void> {
   const { object: claim, name } = world;
-  const config = configOf(claim.spec.additionalConfig);
+  const config = configOf(claim.spec.additionalConfig, ignored);
   report({
     outcome: done,
+    warnings: warnOfIgnored(world, ignored),
     remarks: misspelledFields(claim).map((each) => explainClaim({ type: "misspelled", ...each })),
   });
   // a bound claim has keys to take away, whatever stops its pass

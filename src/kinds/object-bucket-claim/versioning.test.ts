@@ -13,6 +13,7 @@ import {
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
+import { acceptAnnotation } from "../../hazards/find-hazards.ts";
 import { Secret } from "../../kube/index.ts";
 import type { SimBucket } from "../../simceph/state/sim-realm-data.ts";
 
@@ -55,18 +56,41 @@ function showingBuckets(fields: object): (ceph: Ceph) => Ceph {
 const withOldAdminApi = showingBuckets({ object_lock_enabled: undefined });
 
 describe("the keys for versioning and object lock", () => {
-  const problemsOf = async (config: object, allowed: readonly string[] = claimFields) => {
-    const problems = await configProblems(objectOf(Claim, "one", claimWith(config)), allowed);
+  const problemsOf = async (config: object) => {
+    const problems = await configProblems(objectOf(Claim, "one", claimWith(config)), claimFields);
     return problems.map(({ field, message }) => `${field}: ${message}`);
   };
 
-  test("must each be allowed", async () => {
-    const config = { bucketVersioning: "Enabled", bucketObjectLock };
-    expect(await problemsOf(config)).toEqual([]);
-    expect(await problemsOf(config, usualClaimFields)).toEqual([
-      expect.stringContaining("bucketVersioning: the operator does not allow"),
-      expect.stringContaining("bucketObjectLock: the operator does not allow"),
-    ]);
+  test.each(["Enabled", "true"])(
+    "let a claim bind with a warning if versioning %j is not allowed",
+    async (bucketVersioning) => {
+      const { kube, create, pass, data } = await createStoreScene(usualClaimFields);
+
+      expect(await create(Claim, "apps/one", claimWith({ bucketVersioning }))).toMatch(
+        /^ReconcileSucceeded: .*; warning: .* has no effect.* \[BucketKeyNotAllowed=bucketVersioning]$/,
+      );
+      expect(data.buckets.get("photos")).not.toHaveProperty("versioning");
+
+      const annotations = { [acceptAnnotation]: "BucketKeyNotAllowed=bucketVersioning" };
+      await kube.mergePatch(Claim, keyOf("apps/one"), { metadata: { annotations } });
+      expect(await pass(Claim, "apps/one")).toBe(ready);
+    },
+  );
+
+  test("stop only a new claim if the lock is not allowed", async () => {
+    const { create, patch, data } = await createStoreScene(["bucketVersioning"]);
+    const additionalConfig = { bucketVersioning: "Enabled", bucketObjectLock };
+
+    expect(await create(Claim, "apps/new", claimWith(additionalConfig))).toMatch(
+      /^InvalidSpec: .*bucketObjectLock .* does not allow/,
+    );
+    expect(data.buckets.size).toBe(0);
+
+    await create(Claim, "apps/one", claimWith());
+    expect(await patch(Claim, "apps/one", { additionalConfig })).toMatch(
+      /^ReconcileSucceeded: .*; warning: spec.additionalConfig.bucketObjectLock has no effect/,
+    );
+    expect(data.buckets.get("photos")).not.toHaveProperty("object_lock_enabled");
   });
 
   test.each([
@@ -90,7 +114,7 @@ describe("the keys for versioning and object lock", () => {
     expect(bucket()?.versioning).toBe("Suspended");
 
     expect(await configure({ bucketVersioning: null, bucketObjectLock })).toMatch(
-      /^BucketRefused: .* was created without object lock.* set bucketVersioning to Enabled/,
+      /^BucketRefused: .* was created without object lock. With Ceph 19.2.3 .* set bucketVersioning to Enabled/,
     );
     expect(await configure({ bucketVersioning: "Enabled" })).toBe(ready);
     const locked = bucket();

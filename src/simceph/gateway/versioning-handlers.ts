@@ -1,6 +1,6 @@
 import { parseXml, textOf } from "../../ceph/gateway/xml.ts";
 import { ownBucket, saveBucket } from "./bucket-handlers.ts";
-import { type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
+import { type GatewayHandlers, refusal } from "./gateway-call.ts";
 
 /** S3 for the versioning and the object lock of buckets. */
 export const versioningHandlers: Readonly<GatewayHandlers> = {
@@ -24,7 +24,8 @@ export const versioningHandlers: Readonly<GatewayHandlers> = {
   },
   "s3 object-lock set": (call) => {
     const bucket = ownBucket(call);
-    const canGetLock = isAtLeast(call, 20) && bucket.versioning === "Enabled";
+    const isNewEnough = call.version.localeCompare("19.2.3", "en", { numeric: true }) >= 0;
+    const canGetLock = isNewEnough && bucket.versioning === "Enabled";
     if (bucket.object_lock_enabled !== true && !canGetLock)
       throw refusal(call, 409, "InvalidBucketState");
     const lockRule = /<Rule>.*<\/Rule>/.exec(call.input)?.[0];

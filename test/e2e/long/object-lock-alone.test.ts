@@ -130,7 +130,7 @@ describe.each([
     expect(await withRclone("apps/heir", "locked", readAll)).toBe("first\nsecond");
   });
 
-  test("gets object lock later only from Ceph 20 on", async () => {
+  test("gets object lock later with Ceph 20, but not with Ceph 18", async () => {
     await scene.create(Claim, "apps/late", claimOf("late"));
     const additionalConfig = { bucketVersioning: "Enabled", bucketObjectLock };
 

@@ -17,6 +17,7 @@ import {
 import { ObjectBucketClaim } from "../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { memoryProblems } from "../../../api/shared/memory-problems.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
+import { isQuotable } from "../../../ceph/quote.ts";
 import { similarName } from "../../../hazards/similar-name.ts";
 import { judgeSpec } from "../../../kinds/ceph-cluster/judge-spec.ts";
 import { childKinds, operatorKinds } from "../../../kinds/index.ts";
@@ -26,6 +27,7 @@ import { problemsOf } from "../../../reconcile/limits.ts";
 import { sayProblems } from "../../../reconcile/status/say-problems.ts";
 import { fieldsOf, inspectCustom, type SimResource } from "../../../simkube/index.ts";
 import { knownMinor } from "../../shared/compatibility/newer-rook.ts";
+import { claimFindingsUnderRook } from "./claims-under-rook.ts";
 import { type HazardContext, hazardFindings } from "./file-hazards.ts";
 import { type FieldFinding, type Operator, warning } from "./finding.ts";
 import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
@@ -128,7 +130,10 @@ async function checkFields(
   const isTargetName = (field: string) => completeness === "partial" && field === "metadata.name";
   const invalid = found.refused
     .filter((each) => !isMeant(each.field) && !mayCome(each) && !isTargetName(each.field))
-    .map(({ field, message }) => refused(field, message.replace(`${field} in body `, "")));
+    .map(({ field, message }) => {
+      const words = message.replace(`${field} in body `, "");
+      return refused(field, withoutOptionValue(words, field, parts.get(field)?.value));
+    });
   // the rules rely on the types of the schema, and on its required fields
   const hasShape = found.refused.every(
     ({ field, message }) => isMeant(field) && !/must be of type (object|array)/.test(message),
@@ -289,6 +294,14 @@ function memoryFindings(parts: ReadonlyMap<string, Written>): FieldFinding[] {
   });
 }
 
+/** The API server quotes a value of the wrong type, and an option of Ceph may be a password. */
+function withoutOptionValue(words: string, field: string, value: unknown): string {
+  const isOption = /\.(cephConfig|rgwConfig|rgwCommandFlags)/.test(field);
+  const isScalar = typeof value === "string" || typeof value === "number";
+  if (!isOption || !isScalar || isQuotable(field, String(value))) return words;
+  return words.replace(`: ${JSON.stringify(value)}`, "");
+}
+
 const refused = (field: string, why: string): FieldFinding => ({
   severity: "error",
   type: "schema",
@@ -374,9 +387,13 @@ async function ruleFindings(object: ManagedObject, operator: Operator): Promise<
   const problems = isOf(ObjectBucketClaim, object)
     ? await configProblems(object, claimFields)
     : child && problemsOf(child, object);
+  // an operator that does not allow this key ignores its value
+  const mayBeIgnored = ({ field }: SpecProblem) => field === "additionalConfig.bucketVersioning";
   return (problems?.length ? problems : problemsInSteps(object))
     .filter(holds)
-    .map((problem) => ofProblem(problem, isFatal(problem) ? "error" : "warning"));
+    .map((problem) =>
+      ofProblem(problem, isFatal(problem) && !mayBeIgnored(problem) ? "error" : "warning"),
+    );
 }
 
 /** The problems that stop only one step of a pass, which looks for them itself. */
@@ -404,7 +421,9 @@ function effectFindings(object: ManagedObject, operator: Operator): FieldFinding
     [];
   const obsolete = isOwn && isOf(CephCluster, object) ? obsoleteFields(object.spec) : [];
   const misspelled = isOf(ObjectBucketClaim, object) ? misspelledFields(object) : [];
+  const underRook = !isOwn && isOf(ObjectBucketClaim, object) ? claimFindingsUnderRook(object) : [];
   return [
+    ...underRook,
     ...paths.map((path) => ignored(path, "has no effect")),
     ...obsolete.map((path) => ignored(path, "is obsolete or unnecessary, and has no effect")),
     ...misspelled.map(({ key, field }) =>

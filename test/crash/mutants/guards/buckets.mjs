@@ -3,6 +3,7 @@ const tests = {
   claim: "src/kinds/object-bucket-claim/claim.test.ts",
   retain: "src/kinds/object-bucket-claim/retain.test.ts",
   sharing: "src/kinds/object-bucket-claim/sharing.test.ts",
+  versioning: "src/kinds/object-bucket-claim/versioning.test.ts",
   purge: "src/rgw/purge.test.ts",
 };
 
@@ -322,5 +323,23 @@ export const mutants = [
     put: "found !== undefined",
     test: tests.purge,
     named: "spares another",
+  },
+  {
+    name: "claim-binds-without-its-lock",
+    what: "a new claim binds although its lock is not allowed",
+    file: "src/api/object-bucket-claim/claim-config.ts",
+    find: "= wasBound ?",
+    put: "= true ?",
+    test: tests.versioning,
+    named: "stop only a new",
+  },
+  {
+    name: "claim-sets-forbidden-lock",
+    what: "a bound claim gets a lock that is not allowed",
+    file: "src/kinds/object-bucket-claim/reconcile.ts",
+    find: "additionalConfig, ignored)",
+    put: "additionalConfig)",
+    test: tests.versioning,
+    named: "stop only a new",
   },
 ];

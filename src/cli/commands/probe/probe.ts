@@ -2,6 +2,7 @@
 
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { acceptedBy } from "../../../hazards/find-hazards.ts";
 import { isKubeError, monotonicMs } from "../../../kube/index.ts";
 import { plural, sayAre, sayObjects } from "../../../text.ts";
 import { cleanUp, type OtherRun, type Remains, type RunKey } from "./clean-up.ts";
@@ -152,6 +153,7 @@ export async function probe(given: Run, plan: Plan, others: readonly OtherRun[])
   }
   const report = makeReport({
     marks,
+    accepted: acceptedBy(plan.seen.cluster),
     run: run.id,
     seconds: Math.round((monotonicMs(clock) - began) / 1000),
     target: { ...run.access, namespace: plan.seen.namespace },

@@ -1,6 +1,7 @@
 // The result of a run, as `--output json` prints it.
 
 import { withoutSecrets } from "../../../daemons/diagnosis/secret-shapes.ts";
+import { howAccepted } from "../../../hazards/acceptance.ts";
 import { sayObjects } from "../../../text.ts";
 import type { ToldProblem } from "../../shared/diagnosis/index.ts";
 import { summaryOf, wordsOf } from "../../shared/findings/finding.ts";
@@ -57,7 +58,7 @@ export interface Report {
   /** The faults first. */
   readonly problems: readonly ReportedProblem[];
   readonly notChecked: readonly Remark[];
-  /** What limits the worth of a check that has passed. */
+  /** What limits the worth of a check that has passed, and the accepted warnings. */
   readonly notes: readonly Remark[];
 }
 
@@ -66,6 +67,8 @@ export interface ReportInput extends Pick<Report, "run" | "seconds"> {
   readonly nodes: readonly string[];
   readonly classes: readonly string[];
   readonly marks: readonly Mark[];
+  /** The words with which the CephCluster accepts warnings. Nothing accepts a fault. */
+  readonly accepted?: readonly string[];
 }
 
 const distinct = (all: readonly string[]) => [...new Set(all)];
@@ -132,8 +135,21 @@ const withoutPods: readonly Mark["check"][] = ["driver", "claim", "delete"];
 const isProof = ({ verdict, check, why }: Mark) =>
   verdict === "ok" && why === undefined && !withoutPods.includes(check);
 
-export function makeReport({ marks, target, run, seconds, nodes, classes }: ReportInput): Report {
-  const problems = findingsOf(marks, target);
+function noteOfAccepted(
+  { code, summary, nodes, classes }: ReportedProblem,
+  marks: readonly Mark[],
+): Remark {
+  const own = marks.filter(({ problems = [] }) => problems.some((each) => each.code === code));
+  const checks = distinct(own.map(({ check }) => check));
+  return { checks, nodes, classes, text: `${summary} [accepted: ${code}]` };
+}
+
+export function makeReport(input: ReportInput): Report {
+  const { marks, target, run, seconds, nodes, classes, accepted = [] } = input;
+  const isAccepted = (problem: ReportedProblem) =>
+    problem.severity === "warning" && howAccepted(problem, accepted) !== undefined;
+  const found = findingsOf(marks, target);
+  const problems = found.filter((problem) => !isAccepted(problem));
   const isFault = problems.some(({ severity }) => severity !== "warning");
   const hasTried = marks.some(isProof);
   const otherwise = problems.length > 0 ? "warning" : "passed";
@@ -157,7 +173,10 @@ export function makeReport({ marks, target, run, seconds, nodes, classes }: Repo
     }),
     problems,
     notChecked: remarksOf(marks.filter(({ verdict }) => verdict === "unchecked")),
-    notes: remarksOf(marks.filter(({ verdict }) => verdict === "ok")),
+    notes: [
+      ...remarksOf(marks.filter(({ verdict }) => verdict === "ok")),
+      ...found.filter(isAccepted).map((problem) => noteOfAccepted(problem, marks)),
+    ],
   };
 }
 

@@ -138,7 +138,9 @@ export async function workOnChild<T extends ManagedObject>(
     // the cache may be behind, and nothing removes an object's data from Ceph after its release
     if (isDeleting && typeof (await findCluster(deps.live, deps, namespace)) === "string")
       return letGo(holding);
-    return stop(withoutCluster(found, namespace));
+    const isAwaited =
+      namespace === ownNamespace && deps.dependentKinds.some((each) => each.kind === object.kind);
+    return stop(withoutCluster(found, namespace, isAwaited));
   }
   const { cluster, volumes } = found;
   // as for its CephCluster: Rook's operator is to find everything as it was
@@ -234,8 +236,11 @@ async function runSteps<T extends ManagedObject>(
     // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass
     // reconciles the object completely
     const rechecks = [recheck.repair];
+    const unfinished = outcomes.filter(({ state }) => state !== "done");
+    // Kubernetes creates nothing in a deleted namespace, and that error would hide the dependents
+    const isFutile = unfinished.length > 0 && (await isNamespaceGoing(act.live, world.namespace));
     return {
-      outcomes: outcomes.filter(({ state }) => state !== "done"),
+      outcomes: isFutile ? [] : unfinished,
       status,
       harms,
       warnings,
@@ -288,12 +293,20 @@ async function letGo<T extends ManagedObject>({
   return "released";
 }
 
-function withoutCluster(cluster: "none" | "doomed", namespace: string): StepOutcome<string> {
+/** `isAwaited`: the deletion of the CephCluster waits for the object. */
+function withoutCluster(
+  cluster: "none" | "doomed",
+  namespace: string,
+  isAwaited: boolean,
+): StepOutcome<string> {
+  const consequence = isAwaited
+    ? "waits until this object is deleted"
+    : "does not wait for this object; delete the object before you remove the operator";
   return cluster === "none"
     ? waiting("ClusterMissing", `There is no CephCluster in namespace ${namespace}`)
     : waiting(
         "ClusterDeleting",
-        `The CephCluster in namespace ${namespace} is being deleted with all its data, and waits until this object is deleted`,
+        `The CephCluster in namespace ${namespace} is being deleted with all its data, and ${consequence}`,
       );
 }
 

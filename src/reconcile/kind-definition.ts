@@ -116,11 +116,15 @@ export interface StatusTraits<T extends ManagedObject, Own extends string = neve
     who: string,
     deletion: DeletionState<Own>,
   ): readonly Pick<Condition, "type" | "status" | "reason" | "message">[];
-  /** Rook's status fields that derive from the verdict; they may replace the phase. */
+  /**
+   * Rook's status fields that derive from the verdict, and from the status that the pass has
+   * `found`. They may replace the phase.
+   */
   fieldsOf?(
     verdict: Verdict,
     deletion: DeletionState<Own> | undefined,
     object: T,
+    found: PassResult["status"],
   ): Partial<NonNullable<T["status"]>>;
   /** Status fields that repeat the message of the conditions. */
   readonly messageFields?: readonly string[];

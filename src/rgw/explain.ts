@@ -35,7 +35,7 @@ export function explainZonePools(zone: string, fact: ZonePoolFact): string {
 
 /** Why a deletion waits for buckets with object lock, and both ways out. */
 export function explainLockedBuckets(wayToKeep: string): string {
-  return `the operator does not empty such a bucket, even by force. Delete all its versions, delete markers and uploads once their locks have ended; or, to keep the bucket, ${wayToKeep}`;
+  return `the operator does not empty such a bucket, even by force. Delete all its versions, delete markers and uploads once their locks have ended; or, to keep the bucket, ${wayToKeep}. If the bucket is empty already, have an administrator correct its count with radosgw-admin bucket check --fix`;
 }
 
 /** The progress of a purge. */

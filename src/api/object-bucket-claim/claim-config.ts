@@ -44,7 +44,7 @@ export function configOf(
 
 /** Paths of the keys of `additionalConfig` that the operator does not know. */
 export function unknownFields({ spec }: ObjectBucketClaim): string[] {
-  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) =>
+  return Object.keys(spec?.additionalConfig ?? {}).flatMap((key) =>
     fieldMeantBy(key) === undefined ? [`additionalConfig.${key}`] : [],
   );
 }
@@ -59,7 +59,7 @@ const fieldMeantBy = (key: string) =>
 export function misspelledFields({
   spec,
 }: ObjectBucketClaim): { readonly key: string; readonly field: ClaimField }[] {
-  return Object.keys(spec.additionalConfig ?? {}).flatMap((key) => {
+  return Object.keys(spec?.additionalConfig ?? {}).flatMap((key) => {
     const field = fieldMeantBy(key);
     return field === undefined || field === key ? [] : [{ key, field }];
   });
@@ -73,7 +73,7 @@ export function ignoredFields(
   { spec }: ObjectBucketClaim,
   { allowed, wasBound }: { readonly allowed: readonly string[]; readonly wasBound: boolean },
 ): ClaimField[] {
-  const config = configOf(spec.additionalConfig);
+  const config = configOf(spec?.additionalConfig);
   const harmless: ClaimField[] = wasBound
     ? ["bucketVersioning", "bucketObjectLock"]
     : ["bucketVersioning"];
@@ -86,7 +86,7 @@ export async function configProblems(
   allowed: readonly string[],
   ignored: readonly ClaimField[] = [],
 ): Promise<SpecProblem[]> {
-  const config = configOf(spec.additionalConfig, ignored);
+  const config = configOf(spec?.additionalConfig, ignored);
   const documents =
     (config.bucketPolicy ?? config.bucketLifecycle ?? config.bucketObjectLock) === undefined
       ? undefined

@@ -56,8 +56,8 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   traits: {
     ...childTraits({}),
     // applications and Rook know no other phases
-    fieldsOf: ({ isReady }, _deletion, { spec }) => ({
-      phase: isReady || spec.objectBucketName ? "Bound" : "Pending",
+    fieldsOf: ({ isReady }, _deletion, { status }, found: ObjectBucketClaim["status"]) => ({
+      phase: isReady || (found ?? status)?.phase === "Bound" ? "Bound" : "Pending",
     }),
   },
   withoutEffect: unknownFields,
@@ -77,6 +77,7 @@ async function workOnClaim(
     return releaseClaim(holding).then(() => "released");
   if ("type" in source)
     return {
+      status: { phase: "Pending" },
       outcomes: [
         blocked(
           source.type === "objectBucketTaken" ? "BucketTaken" : "StorageClassUnusable",
@@ -85,7 +86,10 @@ async function workOnClaim(
         ),
       ],
     };
-  return workInCluster(holding, await copyRetainOfClass(holding, source));
+  const result = await workInCluster(holding, await copyRetainOfClass(holding, source));
+  // a copy of a bound claim has its spec.objectBucketName too, so only the ObjectBucket can tell
+  const phase = source.bound?.wasBound === true ? "Bound" : "Pending";
+  return result === "released" ? result : { ...result, status: { phase } };
 }
 
 async function workInCluster(

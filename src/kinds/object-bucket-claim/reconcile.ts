@@ -69,7 +69,7 @@ export async function reconcileClaim(
   { source, ignored }: { readonly source: Source; readonly ignored: readonly ClaimField[] },
 ): Promise<void> {
   const { object: claim, name } = world;
-  const config = configOf(claim.spec.additionalConfig, ignored);
+  const config = configOf(claim.spec?.additionalConfig, ignored);
   report({
     outcome: done,
     warnings: warnOfIgnored(world, ignored),

@@ -69,7 +69,8 @@ export async function sourceOf(
   const name = objectBucketNameOf(claim);
   const found = await kube.get(ObjectBucket, { name });
   const object = found !== undefined && isBoundTo(found, claim) ? found : undefined;
-  const storageClassName = (object ?? claim).spec.storageClassName ?? "";
+  // Rook's CRD admits a claim without a spec
+  const storageClassName = (object ?? claim).spec?.storageClassName ?? "";
   const storageClass = isDnsSubdomain(storageClassName)
     ? await kube.get(StorageClass, { name: storageClassName })
     : undefined;
@@ -165,7 +166,7 @@ export function nameProblems(
   claim: ObjectBucketClaim,
   { bucket, storageClassName, isShared, bound }: Source,
 ): SpecProblem[] {
-  const { spec } = claim;
+  const spec = claim.spec ?? {};
   const fixed = (field: "bucketName" | "storageClassName", value: string): SpecProblem[] =>
     (spec[field] || value) === value
       ? []

@@ -14,7 +14,7 @@ import {
 import type { Ceph } from "../../ceph/ceph.ts";
 import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
 import { acceptAnnotation } from "../../hazards/find-hazards.ts";
-import { Secret } from "../../kube/index.ts";
+import { Namespace, Secret } from "../../kube/index.ts";
 import type { SimBucket } from "../../simceph/state/sim-realm-data.ts";
 
 const ready = "ReconcileSucceeded: Everything matches the spec";
@@ -219,6 +219,24 @@ describe("a deleted claim whose bucket has object lock", () => {
 
     expect(await remove(Claim, "apps/one")).toBe("gone");
     expect(bucket()).toMatchObject({ object_lock_enabled: true });
+  });
+
+  test("names the lock also in a deleted namespace, where it can get no Secret", async () => {
+    const { world, kube, create, pass, change } = await createScene();
+    await create(Claim, "apps/one", claimWith({ bucketObjectLock }));
+    change({ objects: 5 });
+    await kube.delete(Namespace, { name: "apps" });
+    await world.clock.advance(20_000);
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^ObjectHasDependents: .* object lock/);
+  });
+
+  test("names the remedy for a stale count", async () => {
+    const usage = { "rgw.main": { num_objects: 3 } };
+    const { create, remove } = await createScene(showingBuckets({ usage }));
+    await create(Claim, "apps/one", claimWith({ bucketObjectLock }));
+
+    expect(await remove(Claim, "apps/one")).toContain("radosgw-admin bucket check --fix");
   });
 
   test("does not wait for entries of the index that are no objects", async () => {

@@ -28,7 +28,7 @@ export async function report<T extends ManagedObject, Own extends string>(
     ...kept,
     ...(result.status ?? withoutHealth(object.status)),
     ...commonStatus(kind, object, told, { verdict, now: deps.clock.now() }),
-    ...kind.traits.fieldsOf?.(verdict, result.deletion, object),
+    ...kind.traits.fieldsOf?.(verdict, result.deletion, object, result.status),
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
   const { isReady, reason, details } = verdict;

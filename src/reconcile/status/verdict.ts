@@ -54,17 +54,20 @@ type Progress = Omit<Verdict, "message" | "details"> & {
 /** What stands before each warning in a message. */
 export const warningMark = "; warning: ";
 
+/** Messages quote what users wrote, and that must not pass for a warning of the operator. */
+const withoutMark = (text: string) => text.replaceAll(warningMark, ", warning: ");
+
 /**
  * Combines all steps: the reason of the first unfinished step; then the harms, the messages of the
  * unfinished steps, and the warnings.
  */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
-  const { warnings = [] } = result;
+  const warnings = (result.warnings ?? []).map(withoutMark);
   // the warnings have their own room, so that a long message cannot push them out
   const warning = warnings.length === 0 ? "" : `${warningMark}${cut(warnings.join(warningMark))}`;
   const join = (middle: readonly string[]) =>
-    `${cut([...first, ...middle, ...last].join("; "))}${warning}`;
+    `${cut(withoutMark([...first, ...middle, ...last].join("; ")))}${warning}`;
   const tooLong = further.findIndex(
     (_, index) => [...first, ...further.slice(0, index + 1)].join("; ").length > usual,
   );

@@ -205,11 +205,11 @@ export async function planBuckets(
     const classNames =
       claim.metadata.uid === ""
         ? classes.map(({ metadata }) => metadata.name)
-        : [claim.spec.storageClassName];
+        : [claim.spec?.storageClassName];
     const ways = await waysTo(kube, world, {
       claim,
       bucket,
-      classNames: record === undefined ? classNames : [claim.spec.storageClassName],
+      classNames: record === undefined ? classNames : [claim.spec?.storageClassName],
     });
     const [way] = ways;
     const had = isRecorded ? undefined : record && bindingOf(record);
@@ -219,12 +219,12 @@ export async function planBuckets(
     // only a bucket that the operator has named for this very claim gives way
     const isGenerated = (name: string) =>
       claim.metadata.uid !== "" && name.endsWith(`-${claim.metadata.uid}`);
-    const wanted = had?.bucket ?? (claim.spec.bucketName || bucket.bucket);
+    const wanted = had?.bucket ?? (claim.spec?.bucketName || bucket.bucket);
     if (record !== undefined && !isBoundTo(record, claim)) hold("recordTaken");
     else if (wanted !== bucket.bucket && !isGenerated(wanted)) hold("otherBucket");
     else if (
       !isRecorded &&
-      claim.spec.bucketName !== bucket.bucket &&
+      claim.spec?.bucketName !== bucket.bucket &&
       rivals.some((it) => it.isChosen || !isChosen)
     )
       hold("severalBuckets");
@@ -241,7 +241,7 @@ export async function planBuckets(
  * written it.
  */
 function isMisnamed(claim: Claim | undefined, { bucket }: RgwBucket): boolean {
-  return (claim?.spec.bucketName || bucket) !== bucket;
+  return (claim?.spec?.bucketName || bucket) !== bucket;
 }
 
 function absentClaim(key: string): Claim {

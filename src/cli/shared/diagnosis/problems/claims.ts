@@ -34,7 +34,7 @@ export function bucketClaims(
   return objects
     .filter(({ definition }) => definition.kind.kind === ObjectBucketClaim.kind)
     .filter(({ object }) =>
-      classes.includes((object as ObjectBucketClaim).spec.storageClassName ?? ""),
+      classes.includes((object as ObjectBucketClaim).spec?.storageClassName ?? ""),
     )
     .map(({ object }) => pathOf(object));
 }

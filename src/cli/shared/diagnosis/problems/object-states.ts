@@ -43,8 +43,9 @@ export function objectStates(seen: Observed): ObjectState[] {
   });
 }
 
+/** Rook's CRD admits a claim without a spec. */
 const classOf = (claim: Managed["object"]) =>
-  (claim as ObjectBucketClaim).spec.storageClassName ?? "";
+  (claim as ObjectBucketClaim).spec?.storageClassName ?? "";
 
 /**
  * Whether it is a bucket claim that waits for a StorageClass which does not exist, and may be meant

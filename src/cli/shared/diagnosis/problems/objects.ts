@@ -243,7 +243,8 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   const ofHazards = hazardsOf(seen).map(
     ({ severity, inStatus }) => `${severity === "warning" ? warningMark : "; "}${inStatus}`,
   );
-  const told = states.flatMap(({ title, definition, object, isReady, message }) => {
+  const told = states.flatMap((state) => {
+    const { definition, object, isReady, message } = state;
     const rest = ofHazards.reduce((text, said) => text.replace(said, ""), message);
     const [verdict = "", ...warnings] = rest.split(warningMark);
     const done = `${definition.traits.done(object).message}; `;
@@ -251,9 +252,9 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
     return [
       ...warnings
         .filter(isNew)
-        .map((text) => ({ title, text, severity: "warning" as const, code: "AtRisk" as const })),
+        .map((text) => ({ state, text, severity: "warning" as const, code: "AtRisk" as const })),
       ...remarks.map((text) => ({
-        title,
+        state,
         text,
         severity: "note" as const,
         code: "Remark" as const,
@@ -262,14 +263,15 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   });
   return [...Map.groupBy(told, ({ text }) => text).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const { severity, code, title, text } = first;
+    const { severity, code, state, text } = first;
     const silent = seen.nodes.filter(({ metadata }) => text.startsWith(saySilent(metadata.name)));
     return [
       {
         severity,
         code,
-        summary: `${title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`,
+        summary: `${state.title}${others.length === 0 ? "" : ` (also ${others.length} more)`}: ${text}`,
         help: [],
+        isOfTenant: [first, ...others].every((each) => isOfTenant(seen, each.state)),
         follows: silent.map(({ metadata }): Topic => `node ${metadata.name}`),
       },
     ];

@@ -1,5 +1,5 @@
 import { forceDeletion } from "../reconcile/deletion/is-forced.ts";
-import { counted } from "../text.ts";
+import { counted, sayObjects } from "../text.ts";
 
 /** Facts to report about the pools of a zone. */
 export type ZonePoolFact =
@@ -46,4 +46,9 @@ export function explainPurge(bucket: string, left: number): string {
 /** A purge that got no answer, and did not lower the count. `words` are those of the error. */
 export function explainStalledPurge(bucket: string, left: number, words: string): string {
   return `The deletion of bucket ${bucket} shows no progress, with ${counted(left, "object")} left (${words}); if this lasts, stop the clients that write to it, and check Ceph with jackdaw status`;
+}
+
+/** A purge that waits for these pools. */
+export function explainPurgeInOutage(bucket: string, pools: readonly string[]): string {
+  return `The deletion of bucket ${bucket} waits for inactive placement groups in ${sayObjects(pools)}; jackdaw status says what they need`;
 }

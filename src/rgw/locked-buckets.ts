@@ -4,7 +4,6 @@ import {
   removeEmptyBucket,
   versionsAndUploadsIn,
 } from "../ceph/gateway/buckets.ts";
-import type { Gateway } from "../ceph/gateway/gateway.ts";
 import { type Dependents, sayAllDependents } from "../reconcile/deletion/dependents.ts";
 import type { Refusal } from "../reconcile/deletion/gate.ts";
 import { done, recheck, type StepOutcome } from "../reconcile/pass/outcome.ts";
@@ -29,14 +28,13 @@ export function lockedBuckets(buckets: readonly RgwBucket[], wayToKeep: string):
  * a purge ignores locks, and a version may have come since the gate has counted.
  */
 export async function deleteUnlessLocked(
-  { permit, pause }: Purger,
-  gateway: Gateway,
+  purger: Purger,
   { bucket, uid }: { readonly bucket: RgwBucket; readonly uid: string },
   wayToKeep: string,
 ): Promise<Refusal | StepOutcome<string>> {
   const path = bucketPath(bucket.bucket, uid);
-  if (!mayHaveLock(bucket)) return ensurePurge({ permit, pause }, gateway, path, bucket);
-  if (await removeEmptyBucket(permit, gateway, path)) return done;
+  if (!mayHaveLock(bucket)) return ensurePurge(purger, path, bucket);
+  if (await removeEmptyBucket(purger.permit, purger.gateway, path)) return done;
   const dependents = [asDependents([bucket], wayToKeep)];
   return {
     state: "blocked",

@@ -7,6 +7,7 @@ import { CephObjectStoreAccount as Account } from "../api/ceph-object-store-acco
 import { ObjectBucketClaim as Claim } from "../api/object-bucket-claim/object-bucket-claim.ts";
 import { CephError } from "../ceph/ceph-error.ts";
 import { quotaOf } from "../ceph/gateway/admin-ops.ts";
+import { Deployment } from "../kube/index.ts";
 
 const purging = /^PurgingBucket: RGW is deleting bucket photos, which has \d+ objects left$/;
 
@@ -17,9 +18,9 @@ const purging = /^PurgingBucket: RGW is deleting bucket photos, which has \d+ ob
 function makeLarge({ ceph, sim }: TestWorld, step = 1000) {
   const { buckets } = dataOf(sim);
   const rgw = { purges: 0, isPurging: false, objects: 1_000_000 };
-  ceph.intercept(({ prefix }) => {
+  ceph.intercept(({ prefix }, when) => {
     const bucket = buckets.get("photos");
-    if (bucket === undefined) return;
+    if (bucket === undefined || when === "after") return;
     if (prefix === "rgw bucket get" && rgw.isPurging) rgw.objects -= step;
     buckets.set("photos", { ...bucket, objects: rgw.objects });
     if (prefix !== "rgw bucket rm") return;
@@ -60,6 +61,18 @@ describe("the purge of a large bucket", () => {
     expect(await remove(Claim, "apps/one")).toMatch(
       /^Deleting: .* no progress, with 1000000 objects left/,
     );
+  });
+
+  test("waits while the store has inactive placement groups", async () => {
+    const { world, kube, remove } = await withClaim();
+    const rgw = makeLarge(world, 0);
+    await kube.mergePatch(Deployment, keyOf("rook-ceph-osd-0"), { spec: { replicas: 0 } });
+    await world.clock.advance(120_000);
+
+    expect(await remove(Claim, "apps/one")).toMatch(
+      /^Deleting: .* inactive placement groups in .*my-store/,
+    );
+    expect(rgw.purges).toBe(0);
   });
 
   test("spares another bucket that gets its name between two counts", async () => {

@@ -5,12 +5,15 @@ import {
   type RgwBucket,
   versionsAndUploadsIn,
 } from "../ceph/gateway/buckets.ts";
-import type { Gateway } from "../ceph/gateway/gateway.ts";
 import type { Permit } from "../ceph/permit.ts";
+import { healthFaults } from "../reconcile/health/faults.ts";
+import { observeHealth } from "../reconcile/health/observe.ts";
 import { done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
-import type { Act } from "../reconcile/pass/pass.ts";
+import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { Meanings } from "../reconcile/status/meanings.ts";
-import { explainPurge, explainStalledPurge } from "./explain.ts";
+import { explainPurge, explainPurgeInOutage, explainStalledPurge } from "./explain.ts";
+import type { ReachedStore } from "./in-store.ts";
+import { poolsOfStore } from "./zone-pools.ts";
 
 /** The reason of the kinds that delete buckets with their objects. */
 export const purgeReasons = {
@@ -21,7 +24,9 @@ export const purgeReasons = {
 } as const satisfies Meanings;
 
 /** What a purge needs from its pass. */
-export interface Purger extends Pick<Act, "pause"> {
+export interface Purger extends ReachedStore {
+  readonly world: ChildWorld;
+  readonly act: Act;
   readonly permit: Permit;
 }
 
@@ -37,18 +42,18 @@ const sampleMs = 3000;
  *
  * RGW deletes object by object within the request, and goes on after the request has timed out. It
  * does not say whether a purge runs, and each further one would slow down all clients. So:
- * 1. While the count of a large bucket falls, no purge is sent.
+ * 1. A large bucket gets no purge while its count falls, or while inactive PGs could hold one up.
  * 2. Otherwise one is sent: the first, or one that replaces the purge of an RGW that has stopped.
  * 3. A purge without an answer is progress if the count has fallen meanwhile.
  *
  * @throws CephError if RGW refuses the purge, or does not even tell the count
  */
 export async function ensurePurge(
-  { permit, pause }: Purger,
-  gateway: Gateway,
+  purger: Purger,
   path: string,
   bucket: RgwBucket,
 ): Promise<StepOutcome<"PurgingBucket" | "Deleting">> {
+  const { act, permit, gateway } = purger;
   const before = versionsAndUploadsIn(bucket);
   const countAgain = async () => {
     const found = await getBucket(permit, gateway, path);
@@ -63,7 +68,10 @@ export async function ensurePurge(
     );
 
   if (before > fewObjects) {
-    await pause(sampleMs);
+    const inactive = await inactivePools(purger);
+    if (inactive.length > 0)
+      return waiting("Deleting", explainPurgeInOutage(bucket.bucket, inactive), recheck.repair);
+    await act.pause(sampleMs);
     const sample = await countAgain();
     if (sample < before) return progress(sample);
   }
@@ -77,4 +85,11 @@ export async function ensurePurge(
     const message = explainStalledPurge(bucket.bucket, left, error.words);
     return waiting("Deleting", message, left > fewObjects ? recheck.refusal : recheck.slowWork);
   }
+}
+
+/** The store's pools that have inactive PGs. Full pools do not count: a purge is their remedy. */
+async function inactivePools({ world, act, store }: Purger): Promise<readonly string[]> {
+  const facts = await observeHealth(act.ceph, world.ceph.status, world.now);
+  const faults = healthFaults(facts, await poolsOfStore(act.kube, store));
+  return faults.find(({ code }) => code === "inactive")?.pools ?? [];
 }

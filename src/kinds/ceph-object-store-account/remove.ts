@@ -18,7 +18,7 @@ import {
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import { removeFromStore } from "../../rgw/in-store.ts";
+import { type ReachedStore, removeFromStore } from "../../rgw/in-store.ts";
 import { deleteUnlessLocked, lockedBuckets } from "../../rgw/locked-buckets.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
 import { explainAccount } from "./explain.ts";
@@ -32,14 +32,15 @@ type World = ChildWorld<CephObjectStoreAccount>;
  */
 export function removeStoreAccount(world: World, act: Act): Promise<StepOutcome<string>> {
   const store = { namespace: world.namespace, name: world.object.spec.store };
-  return removeFromStore(act, store, ({ gateway }) => removeOwnAccount(world, act, gateway));
+  return removeFromStore(act, store, (reached) => removeOwnAccount(world, act, reached));
 }
 
 async function removeOwnAccount(
   world: World,
   act: Act,
-  gateway: Gateway,
+  reached: ReachedStore,
 ): Promise<StepOutcome<string>> {
+  const { gateway } = reached;
   const { object, owner } = world;
   const seen = await observeAccount(act.ceph, gateway, object);
   if (seen === "unsupported" || seen.account === undefined) return done;
@@ -73,8 +74,7 @@ async function removeOwnAccount(
   if (isForced(object))
     for (const bucket of await readBuckets(act, gateway, owner.uid)) {
       const outcome = await deleteUnlessLocked(
-        { permit, pause: act.pause },
-        gateway,
+        { ...reached, world, act, permit },
         { bucket, uid: owner.uid },
         wayToKeep,
       );

@@ -110,8 +110,8 @@ async function workInCluster(
         reconcileClaim(world, act, steps, { source, ignored }).then(() => ({})),
       pools: async (_world, { kube }) =>
         poolsOfStore(kube, await kube.get(CephObjectStore, source.store)),
-      remove: async (_world, act) =>
-        source.bound === undefined ? done : removeClaim(object, act, source, source.bound),
+      remove: async (world, act) =>
+        source.bound === undefined ? done : removeClaim(world, act, source, source.bound),
     },
     { ...holding, release: () => releaseClaim(holding) },
   );

@@ -6,7 +6,7 @@ import {
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
-import { type Gateway, unlessRefused } from "../../ceph/gateway/gateway.ts";
+import { unlessRefused } from "../../ceph/gateway/gateway.ts";
 import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import {
   ConfigMap,
@@ -31,7 +31,7 @@ import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { findHandout } from "../../reconcile/hand-out.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
-import type { Act } from "../../reconcile/pass/pass.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
 import { deleteUnlessLocked, lockedBuckets } from "../../rgw/locked-buckets.ts";
@@ -47,11 +47,12 @@ import { withKnownLock } from "./versioning.ts";
 
 /** Deletes the bucket if the gate allows it, and takes the claim's access away. */
 export async function removeClaim(
-  claim: Stored<ObjectBucketClaim>,
+  world: ChildWorld<ObjectBucketClaim>,
   act: Act,
   source: Source,
   bound: Bound,
 ): Promise<StepOutcome<string>> {
+  const claim = world.object;
   const { outcome, found: reached } = await reachStoreIfAny(act, source.store);
   if (reached === undefined) return outcome;
   const { gateway } = reached;
@@ -64,7 +65,7 @@ export async function removeClaim(
   const purged =
     bucket === undefined || source.isShared
       ? done
-      : await deleteBucket(claim, act, gateway, { source, bound, bucket, user });
+      : await deleteBucket(world, act, reached, { source, bound, bucket, user });
   if (!isDone({ outcome: purged })) return purged;
   // a guest's keys go first, because the bucket's owner may be unable to change the policy
   if (bound.isGenerated && user !== undefined)
@@ -89,16 +90,17 @@ export async function removeClaim(
 }
 
 async function deleteBucket(
-  claim: ObjectBucketClaim,
+  world: ChildWorld<ObjectBucketClaim>,
   act: Act,
-  gateway: Gateway,
+  reached: ReachedStore,
   found: BoundBucket,
 ): Promise<StepOutcome<string>> {
+  const claim = world.object;
   const { source, bound, user } = found;
   const isRequested = source.reclaimPolicy === "Delete";
   // Retain is the way out, so it must not depend on an answer about the lock
   const bucket = isRequested
-    ? await withKnownLock(act.ceph, asUser(gateway, user), found.bucket)
+    ? await withKnownLock(act.ceph, asUser(reached.gateway, user), found.bucket)
     : found.bucket;
   const wayToKeep = explainClaim({ type: "wayToRetain", name: bound.object.metadata.name });
   const permit = await gate(act, {
@@ -115,12 +117,8 @@ async function deleteBucket(
     isForced: isForced(claim),
   });
   if (permit.state !== "permitted") return leaveOrWait(act, permit);
-  return deleteUnlessLocked(
-    { permit, pause: act.pause },
-    gateway,
-    { bucket, uid: bound.user },
-    wayToKeep,
-  );
+  const purger = { ...reached, world, act, permit };
+  return deleteUnlessLocked(purger, { bucket, uid: bound.user }, wayToKeep);
 }
 
 /**

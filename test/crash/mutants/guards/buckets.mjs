@@ -342,4 +342,13 @@ export const mutants = [
     test: tests.versioning,
     named: "stop only a new",
   },
+  {
+    name: "bucket-purges-pile-up-in-outage",
+    what: "each pass sends another purge while the earlier ones hang",
+    file: "src/rgw/purge.ts",
+    find: "inactive.length > 0",
+    put: "false",
+    test: tests.purge,
+    named: "inactive placement",
+  },
 ];

@@ -10,6 +10,7 @@ import { overrideRules } from "./override-rules.ts";
 import { poolRules } from "./pool-rules.ts";
 import { resourceRules } from "./resource-rules.ts";
 import { spaceRules } from "./space-rules.ts";
+import { stretchRules } from "./stretch-rules.ts";
 import { versionRules } from "./version-rules.ts";
 
 /** All hazards by their codes. The operator and the commands have no others. */
@@ -17,6 +18,7 @@ export const hazardRules = {
   ...overrideRules,
   ...versionRules,
   ...clusterRules,
+  ...stretchRules,
   ...deviceRules,
   ...resourceRules,
   ...spaceRules,

@@ -40,12 +40,22 @@ export const noOsd = 2 ** 31 - 1;
  * The PGs of an OSD that lack copies, or whose copies are not where CRUSH wants them. None if it is
  * down. Requires an active mgr.
  */
-export async function irregularPgsOn(
+export function irregularPgsOn(
   ceph: Ceph,
   osd: number,
   options: Omit<CephCommandOptions, "target">,
 ): Promise<PlacedPg[]> {
-  const command = { prefix: "pg ls-by-osd", osd, states: ["degraded", "undersized", "remapped"] };
+  return pgsOn(ceph, osd, options, ["degraded", "undersized", "remapped"]);
+}
+
+/** The PGs of an OSD: all, or those in one of `states`. None if it is down. Requires an active mgr. */
+export async function pgsOn(
+  ceph: Ceph,
+  osd: number,
+  options: Omit<CephCommandOptions, "target">,
+  states?: readonly string[],
+): Promise<PlacedPg[]> {
+  const command = { prefix: "pg ls-by-osd", osd, ...(states && { states }) };
   const asked = ceph.command<PgList>(command, { ...options, target: "mgr" });
   const { pg_ready, pg_stats = [] } = (await orUndefined(asked, "EAGAIN")) ?? { pg_ready: true };
   if (pg_ready !== true)

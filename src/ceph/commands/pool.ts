@@ -27,6 +27,8 @@ export interface PoolDetail {
   /** In stretch mode: how many sites a PG needs now, and how many there are. */
   readonly peering_crush_bucket_count?: number;
   readonly peering_crush_bucket_target?: number;
+  /** In stretch mode: the id of the sites' bucket type. */
+  readonly peering_crush_bucket_barrier?: number;
   /** The id of its CRUSH rule. */
   readonly crush_rule: number;
   readonly pg_num: number;
@@ -193,4 +195,9 @@ export function lacksSite({
   peering_crush_bucket_target: sites = 0,
 }: PoolDetail): boolean {
   return needed < sites;
+}
+
+/** Whether the pool's PGs need copies in several sites, as in stretch mode. */
+export function isStretched({ peering_crush_bucket_count: needed = 0 }: PoolDetail): boolean {
+  return needed > 0;
 }

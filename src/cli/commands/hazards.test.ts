@@ -8,6 +8,7 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { stretchMons, stretchZones, zoneLabel } from "../../../test/support/stretch-cluster.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { osdDump } from "../../ceph/commands/osd.ts";
 import { setPool } from "../../ceph/commands/pool.ts";
@@ -29,6 +30,8 @@ interface Sample {
   readonly change?: CephClusterSpec;
   readonly start?: Partial<TestWorldOptions>;
   readonly override?: string;
+  /** Those of node1, node2 and so on. */
+  readonly zones?: readonly string[];
   /** The part of each OSD that has data. */
   readonly used?: number;
   readonly object?: readonly [Kind, KubeObject];
@@ -72,6 +75,14 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
   OperatorLacksNetwork: {
     start: { spec: { network: { provider: "multus", selectors: { public: "storage" } } } },
   },
+  SiteHasOneNode: {
+    start: {
+      nodes: 5,
+      devices: { node1: ["sdb", "sdc"], node3: ["sdb"], node4: ["sdb"] },
+      spec: { mon: { count: 3, stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" } } },
+    },
+    zones: stretchZones.slice(0, 5),
+  },
   ComponentMisspelled: { change: { priorityClassNames: { mgrs: "high" } } },
   SelectionOverridden: { change: { storage: { useAllNodes: true, useAllDevices: true } } },
   NoNodeSelected: { change: { storage: { useAllDevices: true, nodes: [] } } },
@@ -113,7 +124,7 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
 
 /** A cluster with the sample, and what the operator and each command say about it. */
 async function sceneOf(code: HazardCode) {
-  const { start, change, override, object, used = 0 } = samples[code];
+  const { start, change, override, object, zones = [], used = 0 } = samples[code];
   const operator = hazardRules[code].under === "rook" ? "rook" : "jackdaw";
   const world = await createTestWorld({
     nodes: 1,
@@ -123,6 +134,10 @@ async function sceneOf(code: HazardCode) {
   });
   const { kube, ceph: connector, clock } = world;
   await kube.create(Deployment, operatorDeployment(operator === "rook" ? "Rook" : "Jackdaw"));
+  for (const [index, zone] of zones.entries()) {
+    const labels = { [zoneLabel]: zone };
+    await kube.mergePatch(Node, { name: `node${index + 1}` }, { metadata: { labels } });
+  }
   await world.settle();
   const overrideKey = keyOf("rook-config-override");
   if (change) await kube.mergePatch(CephCluster, keyOf(namespace), { spec: change });

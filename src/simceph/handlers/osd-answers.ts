@@ -1,6 +1,6 @@
 import { pgState } from "../state/placement-groups.ts";
 import { flaggedPools, levelOf } from "../state/sim-space.ts";
-import { fullVersion, releaseName, type SimOsd, type SimState, stamp } from "../state/sim-state.ts";
+import { fullVersion, releaseName, type SimOsd, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
 
 /** Ids of the CRUSH bucket types. */
 export const bucketTypes: Readonly<Record<string, number>> = {
@@ -60,7 +60,7 @@ export function osdMap(state: SimState): unknown {
     require_min_compat_client: "luminous",
     min_compat_client: "jewel",
     require_osd_release: state.requireOsdRelease,
-    pools: flaggedPools(state),
+    pools: shownPools(state),
     osds: byId(state).map((osd) => osdEntry(state, osd)),
     crush_node_flags: Object.fromEntries(
       [...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()]),
@@ -238,4 +238,14 @@ export function osdMetadata(osd: SimOsd): unknown {
 
 function byId(state: SimState): SimOsd[] {
   return [...state.osds.values()].sort((a, b) => a.id - b.id);
+}
+
+/** The pools of the OSD map. In stretch mode, each says in how many sites a PG needs a copy. */
+export function shownPools(state: SimState): SimPool[] {
+  const peering = state.stretch && {
+    peering_crush_bucket_count: 2,
+    peering_crush_bucket_target: 2,
+    peering_crush_bucket_barrier: bucketTypes[state.stretch.domain] ?? 0,
+  };
+  return flaggedPools(state).map((pool) => ({ ...peering, ...pool }));
 }

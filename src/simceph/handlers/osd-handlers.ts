@@ -2,7 +2,7 @@ import { CephError } from "../../ceph/ceph-error.ts";
 import { markOsd } from "../state/data-moves.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { isMgrNew, pgsOfMgr } from "../state/pg-reports.ts";
-import { osdsOfPg, peersOf, pgState, poolsThatNeed } from "../state/placement-groups.ts";
+import { osdsOfPg, pgState, poolsBelowMinSize, samplePgs } from "../state/placement-groups.ts";
 import { epochOfOsds } from "../state/sim-clients.ts";
 import { osdsOfPool } from "../state/sim-pools.ts";
 import { releaseMajor, releaseName, type SimOsd, stamp } from "../state/sim-state.ts";
@@ -87,7 +87,7 @@ export const osdHandlers: Readonly<SimHandlers> = {
     needMgr(call);
     const ids = osdIds(call);
     if (ids.length === 0) throw refuse(call, "EINVAL", "must specify one or more OSDs");
-    const pools = isMgrNew(call.state) ? call.state.pools : poolsThatNeed(call.state, ids);
+    const pools = isMgrNew(call.state) ? call.state.pools : poolsBelowMinSize(call.state, ids);
     const all = call.state.pools.reduce((sum, pool) => sum + pool.pg_num, 0);
     const count = pools.reduce((sum, pool) => sum + pool.pg_num, 0);
     const report = {
@@ -160,20 +160,15 @@ export const osdHandlers: Readonly<SimHandlers> = {
     if (!osd.up) throw refuse(call, "EAGAIN", `osd ${osd.id} is not up`);
     const pg_stats = state.pools.flatMap((pool) => {
       const is = pgState(state, pool);
-      if (
-        osdsOfPool(state, pool, [osd]).length === 0 ||
-        !list(call, "states").some((word) => is.includes(word))
-      )
-        return [];
-      const peers = peersOf(state, pool, osd);
-      return [
-        {
-          pgid: `${pool.pool}.0`,
-          state: is,
-          acting: [...new Set([osd.id, ...peers])],
-          avail_no_missing: peers.map(String),
-        },
-      ];
+      const isAsked =
+        call.command["states"] === undefined || list(call, "states").some((word) => is.includes(word));
+      if (osdsOfPool(state, pool, [osd]).length === 0 || !isAsked) return [];
+      return samplePgs(state, pool, osd).map((peers, pg) => ({
+        pgid: `${pool.pool}.${pg.toString(16)}`,
+        state: is,
+        acting: [...new Set([osd.id, ...peers])],
+        avail_no_missing: peers.map(String),
+      }));
     });
     return { pg_ready: !isMgrNew(state), ...(pg_stats.length > 0 && { pg_stats }) };
   },

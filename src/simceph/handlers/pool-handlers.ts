@@ -4,11 +4,11 @@ import { changeOsdMap } from "../state/observe.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
-import { flaggedPools } from "../state/sim-space.ts";
 import { globalSetting, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
 import { parseBytes } from "./config-rules.ts";
 import { addRule } from "./crush-handlers.ts";
 import { ownerOf } from "./fs-handlers.ts";
+import { shownPools } from "./osd-answers.ts";
 import { checkPgNum } from "./pool-limits.ts";
 import { numberOf, poolSetting, setPoolSetting } from "./pool-settings.ts";
 import { refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
@@ -20,7 +20,7 @@ const mostApplications = 4;
 export const poolHandlers: Readonly<SimHandlers> = {
   "osd pool ls": ({ state, command }) =>
     command["detail"] === "detail"
-      ? flaggedPools(state).map(({ pool, ...rest }) => ({
+      ? shownPools(state).map(({ pool, ...rest }) => ({
           pool_id: pool,
           last_change: String(state.poolChanges?.get(pool)?.epoch ?? 1),
           ...rest,

@@ -4,7 +4,7 @@ import { monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-
 
 const strategies: readonly string[] = ["classic", "disallow", "connectivity"];
 
-/** Commands for stretch mode. Degraded stretch mode is not simulated. */
+/** Commands for stretch mode. In degraded stretch mode, the simulated maps do not change. */
 export const stretchHandlers: Readonly<SimHandlers> = {
   "mon set election_strategy": (call) => {
     const { state, now } = call;

@@ -1,5 +1,5 @@
 import type { PgCount } from "../../ceph/commands/pg.ts";
-import { copiesOf, osdsOfPool } from "./sim-pools.ts";
+import { areSitePair, copiesOf, osdsOfPool, siteOf, sitesOf } from "./sim-pools.ts";
 import type { SimOsd, SimPool, SimState } from "./sim-state.ts";
 
 /** Milliseconds that Ceph takes to create the PGs of a new pool. */
@@ -38,7 +38,7 @@ export function pgState(state: SimState, pool: SimPool): string {
       : state.pace === undefined
         ? ["undersized"]
         : ["undersized", "degraded"];
-  if (copies < pool.min_size) return [...undersized, ...growth, "peered"].join("+");
+  if (copies < pool.min_size || missesSite(state, pool, (osd) => !osd.up)) return [...undersized, ...growth, "peered"].join("+");
   const moving =
     state.pace === undefined
       ? []
@@ -70,6 +70,7 @@ const filledSize = ({ growingPools }: SimState, { pool, size }: SimPool) =>
   growingPools?.get(pool)?.copies ?? size;
 
 const isIn = (osd: SimOsd) => osd.in;
+const holdsData = (osd: SimOsd) => osd.in || osd.move?.type === "leave";
 const isMoving = ({ move, up }: SimOsd) => move !== undefined && (up || move.type === "leave");
 const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) =>
   [...osds.values()].filter(holds);
@@ -79,6 +80,31 @@ const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) =>
  * be in exactly the affected failure domains. An OSD that has missed writes has no copy.
  */
 export function poolsThatNeed(state: SimState, stopped: readonly number[]): readonly SimPool[] {
+  const tooSmall = poolsBelowMinSize(state, stopped);
+  const losesSite = (pool: SimPool) =>
+    stopped.some((id) => state.osds.get(id)?.up) &&
+    missesSite(state, pool, (osd) => lacksCopy(osd) || stopped.includes(osd.id));
+  if (state.stretch === undefined) return tooSmall;
+  return state.pools.filter((pool) => tooSmall.includes(pool) || losesSite(pool));
+}
+
+/**
+ * In stretch mode, a PG needs a copy in each site. Ceph gives a site up only if it has lost all its
+ * OSDs and all its mons.
+ */
+function missesSite(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => boolean): boolean {
+  return sitesOf(state).some((site) => {
+    const isHere = (osd: SimOsd) => siteOf(state, osd) === site;
+    const hasMon = state.mons.some(
+      ({ name, location }) => location?.endsWith(`=${site}`) && state.quorum.includes(name),
+    );
+    const isGivenUp = !hasMon && osdsThatAre(state, isHere).every(lacks);
+    return !isGivenUp && copiesLeft(state, pool, (osd) => !isHere(osd) || lacks(osd)) === 0;
+  });
+}
+
+/** Those of `poolsThatNeed` that `osd ok-to-stop` finds: it knows nothing of sites. */
+export function poolsBelowMinSize(state: SimState, stopped: readonly number[]): readonly SimPool[] {
   if (!stopped.some((id) => state.osds.get(id)?.up)) return [];
   return state.pools.filter(
     (pool) =>
@@ -89,10 +115,24 @@ export function poolsThatNeed(state: SimState, stopped: readonly number[]): read
 const lacksCopy = (osd: SimOsd) => !osd.up || osd.move?.type === "recovery";
 
 /**
+ * For some PGs that stand for all of a pool on this OSD, the OSDs with a complete copy. In stretch
+ * mode, there is a PG for each OSD that may have the site's other copy.
+ */
+export function samplePgs(state: SimState, pool: SimPool, osd: SimOsd): number[][] {
+  if (state.stretch === undefined) return [peersOf(state, pool, osd)];
+  const isHere = (each: SimOsd) => siteOf(state, each) === siteOf(state, osd);
+  const farCopies = copiesLeft(state, pool, (each) => isHere(each) || lacksCopy(each));
+  const far = osdsThatAre(state, (each) => !isHere(each) && !lacksCopy(each)).slice(0, farCopies);
+  const partners = osdsThatAre(state, (each) => holdsData(each) && areSitePair(state, pool, osd, each));
+  const pairs = partners.length === 0 ? [[osd]] : partners.map((partner) => [osd, partner]);
+  return pairs.map((pair) => [...pair, ...far].filter((each) => !lacksCopy(each)).map(({ id }) => id));
+}
+
+/**
  * The OSDs with a complete copy of the weakest PG of a pool that this OSD serves. Those farthest
  * from it stand for the others.
  */
-export function peersOf(state: SimState, pool: SimPool, osd: SimOsd): number[] {
+function peersOf(state: SimState, pool: SimPool, osd: SimOsd): number[] {
   const shared = ({ location }: SimOsd) =>
     location.filter(([, name]) => osd.location.some(([, own]) => own === name)).length;
   const others = osdsThatAre(state, (each) => each !== osd && !lacksCopy(each)).sort(
@@ -134,7 +174,7 @@ function copiesLeft(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => bool
   // an OSD that is being filled has only some of its PGs: it adds no copy to all, but may take one
   // from some
   const holders = osdsThatAre(state, (osd) =>
-    osd.move?.type === "fill" ? lacks(osd) : osd.in || osd.move?.type === "leave",
+    osd.move?.type === "fill" ? lacks(osd) : holdsData(osd),
   );
   return copiesOf(state, { ...pool, size: filledSize(state, pool) }, holders, lacks);
 }

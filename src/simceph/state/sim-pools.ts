@@ -48,10 +48,10 @@ export function copiesOf(
   osds: readonly SimOsd[],
   lacks: (osd: SimOsd) => boolean,
 ): number {
-  const parts = partsOf(
-    state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule),
-    pool.size,
-  );
+  const rule = state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule);
+  const sites = sitesOf(state);
+  const parts =
+    sites.length === 0 ? partsOf(rule, pool.size) : sites.map((site) => partInSite(rule, site));
   const copies = parts.map((part) => {
     const chosen = Math.min(part.domains, domainsIn(part, osds).size);
     return Math.max(0, chosen - domainsIn(part, osds.filter(lacks)).size) * part.copiesEach;
@@ -60,6 +60,29 @@ export function copiesOf(
     pool.size,
     copies.reduce((sum, each) => sum + each, 0),
   );
+}
+
+/** The site of an OSD in stretch mode; otherwise undefined. */
+export function siteOf({ stretch }: SimState, { location }: SimOsd): string | undefined {
+  return location.find(([type]) => type === stretch?.domain)?.[1];
+}
+
+/** The sites with OSDs in stretch mode; otherwise none. */
+export function sitesOf(state: SimState): string[] {
+  if (state.stretch === undefined) return [];
+  return [...new Set([...state.osds.values()].flatMap((osd) => siteOf(state, osd) ?? []))];
+}
+
+/** In stretch mode, a site has two copies, in two of the smallest domains that the rule chooses. */
+function partInSite({ steps }: CrushRule = firstRule, site: string): RulePart {
+  const failureDomain = steps.findLast(({ op }) => op.startsWith("choose"))?.type ?? "host";
+  return { root: site, deviceClass: undefined, failureDomain, domains: 2, copiesEach: 1 };
+}
+
+/** In stretch mode: whether CRUSH may put the two copies of one site on these OSDs. */
+export function areSitePair(state: SimState, pool: SimPool, one: SimOsd, other: SimOsd): boolean {
+  const rule = state.crushRules.find(({ rule_id }) => rule_id === pool.crush_rule);
+  return domainsIn(partInSite(rule, siteOf(state, one) ?? ""), [one, other]).size === 2;
 }
 
 /** Those of the OSDs on which CRUSH may place data of the pool. */

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { KubeObject, Service } from "../../../src/kube/index.ts";
+import type { Deployment, KubeObject, Service } from "../../../src/kube/index.ts";
 import { stretchMons, zoneLabel } from "../../support/stretch-cluster.ts";
 import {
   type CephStatus,
   ceph,
   cephCluster,
+  clusterFindings,
+  clusterName,
   deployToolbox,
   toolbox,
   waitForReady,
@@ -18,6 +20,49 @@ const put = (name: string) =>
   toolbox(["sh", "-c", `echo ${name} | timeout 20 rados -p data put ${name} -`]);
 const monServices = () => listObjects<Service>(namespace, "services", "app=rook-ceph-mon");
 const addresses = async () => (await monServices()).map(({ spec }) => spec?.clusterIP);
+const osdsIn = (zone: string) => ceph<number[]>("osd", "ls-tree", zone);
+const scaleOsds = (ids: readonly number[], replicas: number) =>
+  kubectl(["scale", "-n", namespace, `--replicas=${replicas}`, ...ids.map((id) => `deployment/rook-ceph-osd-${id}`)]);
+
+interface OsdMap {
+  readonly epoch: number;
+  readonly osds: readonly { readonly osd: number; readonly up: number }[];
+}
+
+/** The OSDs that were down, for each OSD map since an epoch. */
+async function downSince(first: number): Promise<number[][]> {
+  const { epoch: last } = await ceph<OsdMap>("osd", "dump");
+  const down: number[][] = [];
+  for (let epoch = first; epoch <= last; epoch += 1) {
+    const { osds } = await ceph<OsdMap>("osd", "dump", String(epoch));
+    down.push(osds.filter(({ up }) => up === 0).map(({ osd }) => osd));
+  }
+  return down;
+}
+
+async function waitForPgs(state: RegExp): Promise<void> {
+  const check = async () => {
+    const { pg_stats } = await ceph<{ pg_stats: { state: string }[] }>("pg", "ls");
+    expect(pg_stats.map((pg) => pg.state).filter((each) => !state.test(each))).toEqual([]);
+  };
+  await eventually(`all PGs match ${state}`, check, { seconds: 180 });
+}
+
+function requestCpu(cpu: string): Promise<string> {
+  const patch = JSON.stringify({ spec: { resources: { osd: { requests: { cpu } } } } });
+  return kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+}
+
+async function waitForUpdate(cpu: string): Promise<void> {
+  const check = async () => {
+    const osds = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-osd");
+    const requests = osds.map(({ spec }) => spec?.template.spec?.containers[0]?.resources?.requests);
+    expect(requests.map((each) => each?.["cpu"])).toEqual([cpu, cpu, cpu, cpu]);
+  };
+  await eventually("all OSDs have the change", check, { seconds: 300 });
+  await waitForReady();
+  await waitForPgs(/^active\+clean/);
+}
 
 describe("a stretch cluster with one node in each zone", () => {
   beforeAll(async () => {
@@ -96,6 +141,54 @@ describe("a stretch cluster with one node in each zone", () => {
     expect(await toolbox(["rados", "-p", "data", "get", "before", "-"])).toBe("before\n");
     await waitForReady();
   }, 600_000);
+
+  describe("a site's last copy", () => {
+    test("stays in an update, which restarts one OSD at a time", async () => {
+      expect(await clusterFindings()).toContain("[SiteHasOneNode=west]");
+      await waitForPgs(/^active\+clean/);
+      const { epoch } = await ceph<OsdMap>("osd", "dump");
+      await requestCpu("11m");
+      await waitForUpdate("11m");
+
+      const down = await downSince(epoch);
+      expect(down.filter((ids) => ids.length > 1)).toEqual([]);
+      expect(new Set(down.flat()).size).toBe(4);
+    }, 600_000);
+
+    test("holds an update while the site's other OSD is down", async () => {
+      const west = await osdsIn("west");
+      const { epoch } = await ceph<OsdMap>("osd", "dump");
+      await scaleOsds(west.slice(0, 1), 0);
+      try {
+        await waitForPgs(/^active.*undersized/);
+        await requestCpu("12m");
+        await eventually(
+          "the status names the site",
+          async () => expect(await clusterFindings()).toContain("no copy in zone west"),
+          { seconds: 240 },
+        );
+        await put("held");
+      } finally {
+        await scaleOsds(west, 1);
+      }
+      await waitForUpdate("12m");
+
+      const down = await downSince(epoch);
+      expect(down.filter((ids) => west.every((id) => ids.includes(id)))).toEqual([]);
+    }, 600_000);
+
+    test("is needed by all PGs, although Ceph lets it stop", async () => {
+      const west = await osdsIn("west");
+      expect(await toolbox(["ceph", "osd", "ok-to-stop", ...west.map(String)])).toMatch(/"ok_to_stop": ?true/);
+      await scaleOsds(west, 0);
+      try {
+        await waitForPgs(/^undersized.*peered/);
+      } finally {
+        await scaleOsds(west, 1);
+      }
+      await waitForPgs(/^active\+clean/);
+    }, 600_000);
+  });
 
   test("marks the OSDs of a lost site down, and accepts writes", async () => {
     await testCluster.setLink(2, "down");

@@ -162,7 +162,9 @@ export async function observeHazards(
   ]);
   const objects = lists.flatMap((list) => list ?? []);
   const withPools: readonly string[] = hazardRules.PoolSpansHardDisks.kinds;
-  const needsCrush = !isExternal(cluster) && objects.some(({ kind }) => withPools.includes(kind));
+  const hasPools = objects.some(({ kind }) => withPools.includes(kind));
+  const hasSites = Boolean(cluster.spec.mon?.stretchCluster);
+  const needsCrush = !isExternal(cluster) && (hasPools || hasSites);
   const { refused, ...disks } = needsCrush ? await askForDisks(sources, namespace) : {};
   const scene = { operator, cluster, objects, classes, override, nodes, operatorPods, ...disks };
   const all = hazardsWithHidden(scene);

@@ -9,6 +9,7 @@ import { silentSince } from "../../../csi/observe/out-of-service.ts";
 import { type Node, Pod, type Stored } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
+import { askForEmptiedSite } from "../storage/ask-to-stop-osds.ts";
 import { daemonsUp, idsOn, osdsOn } from "./evidence.ts";
 import type { TaintWait } from "./explain.ts";
 import { askAboutPgs, fencingClusters } from "./observe.ts";
@@ -31,7 +32,7 @@ export async function daemonsWait(
     const osds = osdsOn(host);
     return waitingPgs(osds, osdMap, await askAboutPgs(act.ceph, osds, osdMap));
   }
-  const daemons = await neededDaemons(world, act.ceph, node);
+  const daemons = await neededDaemons(world, act.ceph, node, osdMap);
   if (daemons.length > 0) return { type: "needed", daemons };
   const namespaces = await otherClustersOn(world, act, node);
   if (namespaces.length > 0) return { type: "otherDaemons", namespaces };
@@ -42,7 +43,7 @@ export async function daemonsWait(
  * The node's mons if the quorum needs them, or else its OSDs if PGs need them, such as `osd.3`.
  * Without an answer of Ceph, a daemon counts as needed.
  */
-async function neededDaemons(world: World, ceph: Ceph, node: Stored<Node>): Promise<string[]> {
+async function neededDaemons(world: World, ceph: Ceph, node: Stored<Node>, { pools }: OsdMap): Promise<string[]> {
   const mons = idsOn(world.pods, node, "mon");
   if (mons.length > 0 && (await orUndefined(monOkToStop(ceph, mons)))?.ok !== true)
     return mons.map((id) => `mon.${id}`);
@@ -52,7 +53,9 @@ async function neededDaemons(world: World, ceph: Ceph, node: Stored<Node>): Prom
   const areActive = areAllActive(world.ceph?.status.pgmap.pgs_by_state ?? []);
   const mayStop =
     areActive && (await orUndefined(osdOkToStop(ceph, osds.map(Number))))?.ok === true;
-  return mayStop ? [] : osds.map((id) => `osd.${id}`);
+  const keepsSites = () =>
+    orUndefined(askForEmptiedSite(ceph, osds.map(Number), pools).then((site) => site === undefined));
+  return mayStop && (await keepsSites()) ? [] : osds.map((id) => `osd.${id}`);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { isStretchedOverOsds } from "../../../ceph/sites.ts";
 import type { Deployment, Pod } from "../../../kube/index.ts";
 import { bucketTypes } from "../storage/batch-domain.ts";
 import { topologyLabel } from "../storage/topology.ts";
@@ -24,7 +25,8 @@ export function failureDomainsOf(
 ): FailureDomains {
   const used = pools.map((pool) => ({
     pool,
-    type: domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)),
+    // a stretched pool cannot spare a site, although its rule spreads over sites
+    type: isStretchedOverOsds(pool, rules) ? "osd" : domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)),
   }));
   const type = bucketTypes.find((level) => used.some((each) => each.type === level)) ?? "host";
   const isKnown = labelled.every(

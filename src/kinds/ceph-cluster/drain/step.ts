@@ -36,6 +36,7 @@ import {
 import { exhaustedBudgets } from "./exhausted-budgets.ts";
 import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";
 import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
+import { isOnlyHostOfSite } from "./is-only-host-of-site.ts";
 import { isPlacedAsLabelled } from "./is-placed-as-labelled.ts";
 import { leftOpen } from "./left-open.ts";
 import { decisiveEpochs, type OsdOutage, osdOutages, withDownTimes } from "./osd-outages.ts";
@@ -180,11 +181,15 @@ async function manage(
     (budget) => budget.type === "any" && budget.maxUnavailable > 0,
   );
   const isMoving = ceph.status.osdmap.num_remapped_pgs > 0;
+  // A site's only storage node always has that site's last copies, so its drain could never end.
+  // The hazard SiteHasOneNode warns of it.
+  const mayEmptySite = drained !== undefined && (await isOnlyHostOfSite(act, drained, map.pools));
+  const doubtfulPools = mayEmptySite ? [] : poolsOverOsds;
   const rest =
     drained === undefined
       ? []
-      : questionableRest({ osds, open, wereClean, isMoving }, drained, poolsOverOsds);
-  const verdict = rest.length === 0 ? undefined : await askToStopOsds(ceph, act, rest, map.pools);
+      : questionableRest({ osds, open, wereClean, isMoving }, drained, doubtfulPools);
+  const verdict = rest.length === 0 ? undefined : await askToStopOsds(ceph, act, rest, map.pools, { mayEmptySite });
   const maintenanceMs = world.context.spec.disruptionManagement.osdMaintenanceTimeoutMs;
   const facts = { osds, pgs: reported, open, restMayStop: verdict?.ok, maintenanceMs, now };
   const { regime, pgs } = await decideOnCurrentPgs(world, act, facts, seen.budgets);

@@ -27,3 +27,16 @@ describe("the failure domain of a batch", () => {
     expect(bucketOf("root=default host=node1", "zone")).toBe("host=node1");
   });
 });
+
+test.each([
+  ["an ordinary", 0, "zone"],
+  ["a stretched", 2, "osd"],
+])("the batches of %s pool with two copies on any OSDs of a zone", (_, sites, domain) => {
+  const steps = [
+    { op: "choose_firstn", type: "zone" },
+    { op: "chooseleaf_firstn", type: "osd" },
+  ];
+  const pool = { crush_rule: 1, peering_crush_bucket_count: sites } as PoolDetail;
+
+  expect(batchDomain([{ rule_id: 1, rule_name: "sites", type: 1, steps }], [pool])).toBe(domain);
+});

@@ -1,5 +1,6 @@
 import type { CrushRule } from "../../../ceph/commands/crush.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { isStretchedOverOsds } from "../../../ceph/sites.ts";
 
 /** Bucket types above OSDs in Ceph's CRUSH maps, lowest first. */
 export const bucketTypes = [
@@ -18,9 +19,11 @@ export const bucketTypes = [
 
 /**
  * The lowest bucket type above OSDs over which any pool spreads its copies: OSDs in the same bucket
- * of that type may be down together. `host` without such a pool.
+ * of that type may be down together. `host` without such a pool. `osd` if any two OSDs may have
+ * both copies of a site.
  */
 export function batchDomain(rules: readonly CrushRule[], pools: readonly PoolDetail[]): string {
+  if (pools.some((pool) => isStretchedOverOsds(pool, rules))) return "osd";
   const used = new Set(pools.map((pool) => pool.crush_rule));
   const types = rules
     .filter(({ rule_id }) => used.has(rule_id))

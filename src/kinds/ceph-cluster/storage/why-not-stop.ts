@@ -13,6 +13,8 @@ export function whyNotStop(refusal: OsdStopRefusal, pools: readonly PoolDetail[]
       return "without an active mgr, Ceph cannot say whether it is safe to stop";
     case "noAnswer":
       return `the active mgr does not answer whether it is safe to stop: ${refusal.words}`;
+    case "lastInSite":
+      return `some PGs would have no copy in ${refusal.site.type} ${refusal.site.name}, and in stretch mode their clients would wait; they need a second copy there first, so bring back the site's other OSDs, or add a storage node`;
     case "refused":
       return `Ceph says it is not ok to stop: ${sayReport(refusal.report, pools) || refusal.words}`;
   }

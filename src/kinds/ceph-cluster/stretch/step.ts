@@ -1,7 +1,7 @@
 import { type Stretch, stretchRule } from "../../../api/ceph-cluster/stretch.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { configDump, configSet } from "../../../ceph/commands/config.ts";
-import { type CrushBucket, createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
+import { createReplicatedRule, crushDump } from "../../../ceph/commands/crush.ts";
 import {
   connectivity,
   electByConnectivity,
@@ -12,6 +12,10 @@ import {
 import { poolDetails } from "../../../ceph/commands/pool.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
+import { sitesOfType } from "../../../ceph/sites.ts";
+import { findHazards } from "../../../hazards/find-hazards.ts";
+import { stretchRules } from "../../../hazards/stretch-rules.ts";
+import { hazardResult } from "../../../reconcile/pass/hazard-result.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { blocked, done, notYet, type Outcome, type StepResult, waiting } from "../pass/outcome.ts";
@@ -117,7 +121,7 @@ const reporterLevel = "mon_osd_reporter_subtree_level";
 /**
  * Lets Ceph notice the loss of a zone if the other zone has only one host. Ceph marks an OSD down
  * after reports from two hosts, and otherwise only after 15 minutes, during which all writes wait.
- * A user's own setting stays.
+ * A user's own setting stays. Also reports the hazard of such a zone.
  */
 export async function ensureFailureReports(
   world: World,
@@ -126,12 +130,9 @@ export async function ensureFailureReports(
 ): Promise<StepResult<never>> {
   const { stretch } = world.context.spec.mon;
   if (stretch === undefined || state?.isEnabled !== true) return { outcome: done };
-  const { buckets } = await crushDump(act.ceph);
-  const hostsIn = (zone: string) =>
-    buckets
-      .filter(({ name }) => name === crushName(zone))
-      .flatMap((each) => hostsBelow(each, buckets));
-  const zones = stretch.dataZones.filter((zone) => hostsIn(zone).length === 1);
+  const crush = await crushDump(act.ceph);
+  const small = sitesOfType(crush, stretch.domain).filter(({ hosts }) => hosts.length === 1);
+  const zones = stretch.dataZones.filter((zone) => small.some(({ name }) => name === crushName(zone)));
   if (zones.length === 0) return { outcome: done };
   const isChosen = (await configDump(act.ceph)).some(
     ({ section, name }) =>
@@ -139,19 +140,11 @@ export async function ensureFailureReports(
       [reporterLevel, "mon_osd_min_down_reporters"].includes(name),
   );
   if (!isChosen) await configSet(act.ceph, "mon", reporterLevel, "osd");
-  return {
-    outcome: done,
-    warnings:
-      stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)],
-  };
-}
-
-/** The hosts with OSDs in a bucket. */
-function hostsBelow(bucket: CrushBucket, all: readonly CrushBucket[]): CrushBucket[] {
-  if (bucket.type_name === "host") return bucket.items.length > 0 ? [bucket] : [];
-  return all
-    .filter(({ id }) => bucket.items.some((item) => item.id === id))
-    .flatMap((child) => hostsBelow(child, all));
+  const { cluster } = world;
+  const hazards = findHazards(cluster, { operator: "jackdaw", cluster, crush });
+  const { warnings } = hazardResult(hazards.filter(({ code }) => code in stretchRules));
+  const lacking = stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)];
+  return { outcome: done, warnings: [...lacking, ...warnings] };
 }
 
 function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {

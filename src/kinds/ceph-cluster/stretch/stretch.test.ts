@@ -233,7 +233,7 @@ describe("with one storage node in each zone", () => {
     expect(await reporterLevels()).toEqual(["osd"]);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: "Cluster created successfully",
+      message: expect.not.stringContaining("lack a copy"),
     });
   });
 
@@ -251,7 +251,7 @@ describe("with one storage node in each zone", () => {
 
     expect(await reporterLevels()).toEqual(["osd"]);
     expect((await world.conditionOf(CephCluster, key.name, "Ready"))?.message).toMatch(
-      /warning: .*only one host .*east and west.*subFailureDomain/,
+      /warning: .*only one host .*east and west; add a storage node/,
     );
   });
 });

@@ -85,7 +85,7 @@ function groupsOf(
 
 /** Whether the search is over: some OSDs may stop, or Ceph does not answer. */
 function isLast(choice: OsdChoice): boolean {
-  return "stop" in choice || choice.refused.why.type !== "refused";
+  return "stop" in choice || ["noMgr", "noAnswer"].includes(choice.refused.why.type);
 }
 
 /**

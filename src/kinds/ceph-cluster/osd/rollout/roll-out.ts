@@ -384,7 +384,7 @@ async function askCeph(
             },
           ];
     }),
-    most,
+    most: domain === "osd" ? 1 : most,
     turn: Math.floor(world.now / settleMs),
     ask: (ids) => askToStopOsds(ceph, act, ids, dump.pools),
   });

@@ -17,6 +17,7 @@ from .devices import (
     DEV, Device, GiB, Refused, WANTED, at_once, device_at, devices, entries, label, labels, log, own_uuids, read, retired_id, signature,
 )
 from .gate import Evidence, Unproven, unless_held, wipe, writing
+from .hidden_data import refuse_hidden_data
 from .lvm import Lvm
 from .lvm_osds import add_osds, clear_unfinished, finished_osds, missing_osds, remove_foreign
 from .new_osd import UUID_TOLD, attempt, begin, create_store, fitted, make_key, new_osd, secrets_of, taking
@@ -51,6 +52,10 @@ def mounts():
         for line in read(process).splitlines():
             fields = line.split()
             found.setdefault(fields[2], fields[4])
+            # a mount of btrfs has a number of its own, so only its source names the device
+            source = device_at(fields[-2]) if fields[-3] == "btrfs" else None
+            if source:
+                found.setdefault(source.number, fields[4])
     for line in read("/proc/swaps").splitlines()[1:]:
         try:
             info = os.stat(line.split()[0])
@@ -58,6 +63,14 @@ def mounts():
         except OSError:
             pass
     return found
+
+
+def mount_above(device: Device, mounted: dict) -> str:
+    """Where the node has mounted a partition of a device, or a volume that lies on it; empty if nowhere."""
+    parts = [name for name in entries(device.sys) if os.path.exists(f"{device.sys}/{name}/partition")]
+    above = filter(None, (device_at("/dev/" + name) for name in parts + device.holders()))
+    folders = (mounted.get(each.number) or mount_above(each, mounted) for each in above)
+    return min(filter(None, folders), default="")
 
 
 def held_by(device):
@@ -127,6 +140,8 @@ def inspect(device, mounted, asked_by_name, least=MINIMUM):
         raise Refused("readOnly")
     if device.size() < least:
         raise Refused("tooSmall", "%.1f" % (device.size() / 1024 ** 3))
+    if not (asked_by_name or WANTED["deviceFilter"] or WANTED["devicePathFilter"]):
+        refuse_hidden_data(device)
     return None
 
 
@@ -277,13 +292,16 @@ class Findings:
         return [[shown, *self.final(device, why)] for device, (shown, *why) in unused]
 
     def final(self, device, why):
-        """Why a device is refused, now that all OSDs are known: a user must not wipe a disk that has some on it, or may have."""
+        """Why a device is refused, now that all OSDs are known: a user must not wipe a disk that may have some, or that the node uses."""
         used = sorted(self.names.intersection(entries(device.sys))) if why[0] == "partitions" else []
         if used:
             return "osdPartitions", ", ".join(used[:4])
         over = entries(device.sys) + entries(device.sys + "/holders") if why[0] in ("partitions", "held") else []
         for name in sorted(self.unread.keys() & over):
             return "labelUnreadable", "%s: %s" % (name, self.unread[name])
+        folder = mount_above(device, mounts()) if over else ""
+        if folder:
+            return "belowMount", folder
         return why
 
     def is_below(self, folder):

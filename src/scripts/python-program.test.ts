@@ -26,6 +26,7 @@ describe("a Python program", () => {
         "prepare_osds",
         "devices",
         "gate",
+        "hidden_data",
         "lvm",
         "lvm_osds",
         "new_osd",

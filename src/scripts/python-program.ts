@@ -7,6 +7,7 @@ import csiVolumes from "./csi_volumes.py";
 import devices from "./devices.py";
 import findStores from "./find_stores.py";
 import gate from "./gate.py";
+import hiddenData from "./hidden_data.py";
 import imageUsage from "./image_usage.py";
 import loader from "./loader.py";
 import luks from "./luks.py";
@@ -39,6 +40,7 @@ const modules = {
   devices,
   find_stores: findStores,
   gate,
+  hidden_data: hiddenData,
   image_usage: imageUsage,
   luks,
   lvm,

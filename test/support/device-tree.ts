@@ -10,6 +10,8 @@ export interface RecordedDevice {
   readonly gib?: number;
   /** The disk of which it is a partition. */
   readonly partOf?: string;
+  /** The folders above a disk in sysfs, such as `usb2/2-1`. */
+  readonly bus?: string;
   /** Names of the devices that it lies over. */
   readonly over?: readonly string[];
   /** Of a device mapper's. */
@@ -28,7 +30,7 @@ export interface RecordedDevice {
  */
 export interface DeviceTree {
   readonly root: string;
-  remove(): void;
+  readonly remove: () => void;
 }
 
 /** Makes the tree of a node with these devices. */
@@ -43,8 +45,8 @@ export function deviceTree(devices: readonly RecordedDevice[]): DeviceTree {
     symlinkSync(join(root, to), join(root, path));
   };
   const folderOf = (name: string): string => {
-    const partOf = devices.find((device) => device.name === name)?.partOf;
-    return partOf === undefined ? `sys/devices/${name}` : `${folderOf(partOf)}/${name}`;
+    const { partOf, bus = "" } = devices.find((device) => device.name === name) ?? {};
+    return partOf === undefined ? join("sys/devices", bus, name) : `${folderOf(partOf)}/${name}`;
   };
   devices.forEach(({ name, gib = 100, partOf, over = [], dm, wwid, backingFile }, index) => {
     const folder = folderOf(name);

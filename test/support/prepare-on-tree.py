@@ -34,6 +34,8 @@ def is_physical_volume(device):
 def partition_names(disk):
     see(disk.path)
     return {}
+def partition_type(partition):
+    return "0x83"
 def hold(device):
     if device.name in ON.get("inUse", []):
         raise Refused("inUse")

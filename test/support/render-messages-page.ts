@@ -21,7 +21,7 @@ several problems, the message begins with the earliest step. A test causes each 
 
 ## Disks
 
-A message about a refused device ends with \`inspected at <time>; inspected again within 10 minutes, or at once if you delete Job …\`.
+A message about a refused device that the spec names ends with \`inspected at <time>; inspected again within 10 minutes, or at once if you delete Job …\`.
 
 ${table(diskCases)}
 ## Metadata devices, passphrases and replacements

@@ -39,7 +39,8 @@ const dayMs = 86_400_000;
  * memory on a node`.
  */
 export function sayTrouble({ what, since, detail, help }: Trouble, now?: number): string {
-  return `${what}${since === undefined ? "" : ` (since ${sayTime(since, now)})`}${sayDetail(detail)}; ${sayHelp(help)}`;
+  const said = `${what}${since === undefined ? "" : ` (since ${sayTime(since, now)})`}${sayDetail(detail)}`;
+  return help.length === 0 ? said : `${said}; ${sayHelp(help)}`;
 }
 
 /** The steps of a trouble's remedy. */

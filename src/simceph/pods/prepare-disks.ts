@@ -108,7 +108,7 @@ export function prepareDisks(text: string, node: Node, maker: OsdMaker): string 
     );
   const answer = answerOf(
     osds,
-    refused.map((each) => withOsdPartitions(each, osds)),
+    refused.map((each) => withMount(withOsdPartitions(each, osds), all)),
     Object.fromEntries(lvm),
   );
   return spared.length === 0
@@ -135,6 +135,15 @@ function withOsdPartitions(refused: Refused, osds: readonly Osd[]): Refused {
   return used.length === 0 ? refused : [path, "osdPartitions", used.sort().slice(0, 4).join(", ")];
 }
 
+/** A disk with a mounted partition has its own code. */
+function withMount(refused: Refused, all: readonly SimDisk[]): Refused {
+  const [path = "", code] = refused;
+  const [folder] = all
+    .filter(({ name }) => code === "partitions" && isPartOf(name, diskNamed(all, path)?.name ?? path))
+    .flatMap(({ content }) => (content.type === "obstacle" && content.why[0] === "mounted" ? content.why.slice(1) : []));
+  return folder === undefined ? refused : [path, "belowMount", folder];
+}
+
 interface Selected {
   readonly path: string;
   readonly disk: SimDisk | undefined;
@@ -151,7 +160,7 @@ function makeReady({ disk, count }: Selected, wanted: Wanted, node: Node, disks:
   if (disk === undefined) return;
   const owner = otherOwner(disk, wanted);
   if (owner !== undefined && !isSpared(owner, wanted)) wipeCluster(disks, node, disk, owner);
-  if (count === 1 || disk.content.type !== "empty") return;
+  if (count === 1 || (disk.content.type !== "empty" && !hasHiddenData(disk.content))) return;
   const all = disks.on(node);
   if (
     all.includes(disk) &&
@@ -240,7 +249,7 @@ function selected(wanted: Wanted, all: readonly SimDisk[]): Selected[] {
  */
 function refusal(
   { name, content, sizeGiB }: SimDisk,
-  { fsid, devices }: Wanted,
+  { fsid, devices, deviceFilter, devicePathFilter }: Wanted,
   all: readonly SimDisk[],
 ): Refused | undefined {
   if (content.type === "osd" && content.fsid !== fsid) return ["foreign", content.fsid];
@@ -251,11 +260,16 @@ function refusal(
   if (name.startsWith("loop") && devices.length === 0) return ["loop"];
   if (content.type === "filesystem") return ["fileSystem", content.name];
   if (isVolume(content)) return devices.length === 0 ? ["lvm"] : undefined;
-  if (content.type === "obstacle") return content.why;
+  const isChosen = devices.length > 0 || deviceFilter !== "" || devicePathFilter !== "";
+  if (content.type === "obstacle" && !(isChosen && hasHiddenData(content))) return content.why;
   const parts = all.filter((each) => isPartOf(each.name, name)).map((each) => each.name);
   if (parts.length > 0) return ["partitions", parts.slice(0, 4).join(", ")];
   return sizeGiB < 5 ? ["tooSmall", sizeGiB.toFixed(1)] : undefined;
 }
+
+/** Whether it has data without a signature, which only useAllDevices spares. */
+const hasHiddenData = (content: DiskContent) =>
+  content.type === "obstacle" && ["usbWithData", "partitionWithData"].includes(content.why[0] ?? "");
 
 /** Whether it is an LVM logical volume, which is an OSD only if the spec names it. */
 const isVolume = (content: DiskContent) => content.type === "obstacle" && content.why[0] === "lvm";

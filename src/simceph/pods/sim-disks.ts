@@ -42,6 +42,8 @@ const obstacles: Readonly<Record<string, readonly string[]>> = {
   silent: ["silent", "30"],
   held: ["held", "dm-0"],
   mounted: ["mounted", "/data"],
+  usb: ["usbWithData"],
+  windows: ["partitionWithData", "0x7"],
   "of-pod": ["podVolume", "pvc-1"],
   busy: ["inUse"],
   "read-only": ["readOnly"],

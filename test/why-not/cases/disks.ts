@@ -159,7 +159,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "a mounted device",
       reason: "DevicesRefused",
       message:
-        "<node> <device> is mounted at <path>; unmount it permanently, and wipe it if nothing on it is needed",
+        "<node> <device> is mounted at <path>; keep it, and use an empty disk instead",
     },
     "sdc=!mounted",
     { path: "/data" },

@@ -68,6 +68,7 @@ test.each([
     "has a file system, ext4",
   ],
   ['skipping device "sdc": ["Has a FileSystem"].', "sdc", "has a file system or another signature"],
+  ['skipping device "sdc": ["id_bus"].', "sdc", "is attached by USB, which Rook refuses"],
   ['skipping device "vda". exit status 32', "vda", "Rook cannot inspect it: lsblk exits with 32"],
   ['skipping device "sda1" with mountpoint "boot"', "sda1", 'is mounted at "boot"'],
   [

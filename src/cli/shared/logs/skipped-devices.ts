@@ -59,6 +59,7 @@ const reasons: readonly (readonly [pattern: RegExp, code: string, why: string, h
     "is smaller than 5 GB, or removable",
     "use a larger disk; if it is large and /sys/block/NAME/removable is 1, switch hot plugging off for its port in the firmware",
   ],
+  [/"id_bus"/, "other", "is attached by USB, which Rook refuses", "use a disk on another bus"],
   [
     /unsupported diskType loop/,
     "other",

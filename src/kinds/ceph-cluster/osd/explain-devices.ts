@@ -12,7 +12,7 @@ import { names } from "../pass/names.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { World } from "../pass/world.ts";
 import { placementOf } from "../pods/placement.ts";
-import { explainRefusal, explainRefusalOfClaim } from "./devices/device-refusal.ts";
+import { explainRefusal, explainRefusalOfClaim, isContent } from "./devices/device-refusal.ts";
 import type { OthersKept } from "./devices/others-kept.ts";
 import { mostRequestBytes, prepareJobNames } from "./devices/prepare-job.ts";
 import { abandonAnnotation, type StoreSearch } from "./devices/store-search.ts";
@@ -138,10 +138,29 @@ export function explainWipeRisk(isSet: boolean, dataBytes: number): string[] {
   ];
 }
 
+const isOccupied = ({ refusal }: RefusedDevice) =>
+  isContent(refusal) || ["mounted", "belowMount", "swap"].includes(refusal.code);
+
+/**
+ * Asks for a disk for the nodes whose devices all serve other purposes. A node with any other
+ * refusal, such as the OSD of an earlier cluster, needs the remedy of that refusal instead.
+ */
+function sayAttach(refused: readonly RefusedDevice[]): string[] {
+  const unfit = ["usbWithData", "partitionWithData", "podVolume", "tooSmall", "readOnly", "type", "inUse", "untold"];
+  const isNoCandidate = (device: RefusedDevice) =>
+    !device.named && (isOccupied(device) || unfit.includes(device.refusal.code));
+  const hostnames = [...Map.groupBy(refused, ({ hostname }) => hostname)]
+    .filter(([, devices]) => devices.every(isNoCandidate))
+    .map(([hostname]) => hostname);
+  return hostnames.length === 0 ? [] : [`attach an empty disk of at least 5 GiB to ${sayObjects(hostnames)}`];
+}
+
 function sayRefused(refused: readonly RefusedDevice[]): string[] {
   const troubled = refused.map((device): Troubled => {
     const { what, help } = explainDevice(device);
-    return { object: nameOf(device), trouble: { what, since: undefined, help } };
+    // A device that the spec does not name may be the system's, even if the Job sees no mount.
+    const isLeftAlone = !device.named && isOccupied(device);
+    return { object: nameOf(device), trouble: { what, since: undefined, help: isLeftAlone ? [] : help } };
   });
   return sayTroubles(troubled, 0, 5);
 }
@@ -163,10 +182,12 @@ function sayLooks({ world, looks }: OsdFindings, refused: readonly RefusedDevice
       : [],
   );
   const jobs = asked.map(({ hostname }) => jobOf(world, hostname));
+  // only a node with named devices is sure to be inspected that soon
+  const when = refused.some(({ named }) => named) ? "within 10 minutes, or at once" : "at once";
   return asked.length === 0
     ? []
     : [
-        `inspected at ${sayTime(Math.min(...asked.map(({ at }) => at)))}; inspected again within 10 minutes, or at once if you delete Job ${sayObjects(jobs)}`,
+        `inspected at ${sayTime(Math.min(...asked.map(({ at }) => at)))}; inspected again ${when} if you delete Job ${sayObjects(jobs)}`,
       ];
 }
 
@@ -192,6 +213,7 @@ export function sayNone(findings: OsdFindings): string[] {
   if (looks.length === 0) return sayNoNodes(world);
   if (refused.length > 0)
     return [
+      ...sayAttach(refused),
       ...sayRefused(refused),
       ...sayLooks(findings, refused),
       ...sayNotWiped(findings, refused),

@@ -6,6 +6,7 @@ import { explainRefusal, refusalCodes } from "./device-refusal.ts";
 const scripts = [
   "devices",
   "gate",
+  "hidden_data",
   "pod_volumes",
   "program",
   "lvm_osds",
@@ -70,7 +71,7 @@ describe("why a device is not used", () => {
       "mounted",
       ["/data"],
       "is mounted at /data",
-      "unmount it permanently, and wipe it if nothing on it is needed",
+      "keep it, and use an empty disk instead",
     ],
     [
       "partitions",

@@ -18,6 +18,9 @@ export const refusalCodes = {
   lvm: [],
   type: ["kind"],
   mounted: ["folder"],
+  belowMount: ["folder"],
+  usbWithData: [],
+  partitionWithData: ["kind"],
   swap: [],
   podVolume: ["volume"],
   partitions: ["names"],
@@ -77,6 +80,7 @@ export interface ExplainedRefusal {
 }
 
 const wipe = "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed";
+const keep = "keep it, and use an empty disk instead";
 const another = "use a whole disk or a partition instead";
 
 const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isOwn: false });
@@ -84,6 +88,13 @@ const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isO
 /** The same for an error of Ceph or the system, which may have a remedy of its own. */
 const sayError = (what: string, error: string, help: string): ExplainedRefusal =>
   say(`${what}: ${error}`, remedyFor(error) ?? help);
+
+/** A list of devices replaces useAllDevices on its node, and wipefs finds nothing to erase. */
+const sayHiddenData = (what: string): ExplainedRefusal => ({
+  what: `${what}, and may have encrypted data, because its first MiB is not blank`,
+  help: "to overwrite it, name it and all other disks for this node's OSDs in storage.nodes, with useAllNodes and useAllDevices false",
+  isOwn: true,
+});
 
 /** The remedy for a label that could not be read because of this error. The OSD may be healthy. */
 export const helpWithLabel = (error: string): string =>
@@ -165,22 +176,13 @@ function explainFailure(failure: Failure): ExplainedRefusal {
 }
 
 /** Devices that contain data or are used by other devices. */
-type Content = Extract<
-  DeviceRefusal,
-  {
-    code:
-      | "partitions"
-      | "held"
-      | "path"
-      | "stray"
-      | "ambivalent"
-      | "fileSystem"
-      | "signature"
-      | "signatureFields"
-      | "udevSignature"
-      | "partitionTable";
-  }
->;
+const contentCodes = ["partitions", "held", "path", "stray", "ambivalent", "fileSystem", "signature", "signatureFields", "udevSignature", "partitionTable"] as const;
+
+type Content = Extract<DeviceRefusal, { code: (typeof contentCodes)[number] }>;
+
+/** Whether a device is refused for data that is no OSD, or because other devices use it. */
+export const isContent = (refusal: DeviceRefusal): refusal is Content =>
+  contentCodes.some((code) => code === refusal.code);
 
 /** Signatures of devices that look unused, and are not. */
 const helpWithSignature = (name: string) =>
@@ -362,18 +364,8 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
   if (isOfLayout(refusal)) return { ...explainLayout(refusal), isOwn: true };
   // a user who selects devices by a filter wants these too and needs the remedy
   if (isFailure(refusal)) return { ...explainFailure(refusal), isOwn: true };
+  if (isContent(refusal)) return explainContent(refusal);
   switch (refusal.code) {
-    case "partitions":
-    case "held":
-    case "path":
-    case "stray":
-    case "ambivalent":
-    case "fileSystem":
-    case "signature":
-    case "signatureFields":
-    case "udevSignature":
-    case "partitionTable":
-      return explainContent(refusal);
     case "absent":
       return say("does not exist on this node", "attach it, or correct its name");
     case "foreign":
@@ -402,10 +394,13 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "type":
       return say(`is a device of type ${refusal.kind}`, another);
     case "mounted":
-      return say(
-        `is mounted at ${refusal.folder}`,
-        "unmount it permanently, and wipe it if nothing on it is needed",
-      );
+      return say(`is mounted at ${refusal.folder}`, keep);
+    case "belowMount":
+      return say(`has a partition or volume that the node uses (${refusal.folder})`, keep);
+    case "usbWithData":
+      return sayHiddenData("is attached by USB");
+    case "partitionWithData":
+      return sayHiddenData(`is a partition whose type (${refusal.kind}) is not Linux data`);
     case "osdPartitions":
       return say(
         `has OSDs of this cluster on its partitions (${refusal.names})`,

@@ -385,6 +385,18 @@ describe("a missing taint on a fenced node that is back", () => {
     },
   );
 
+  test("is not set while its OSD has the last copy of a site", async () => {
+    const { world, pass, state, removeTaint } = await backScene();
+    await removeTaint();
+    await world.clock.advance(minute);
+    const pools = world.ceph.state()?.pools ?? [];
+    const hostsAsSites = { peering_crush_bucket_count: 3, peering_crush_bucket_barrier: 1 };
+    for (const [index, pool] of pools.entries()) pools[index] = { ...pool, ...hostsAsSites };
+
+    expect(await pass()).toMatch(/because Ceph needs osd\.\d/);
+    expect(state()).toEqual(untainted);
+  });
+
   test.each(["mon", "osd"])("is not set while the node has another cluster's %s", async (type) => {
     const { world, store, pass, power, state } = await fencedScene("cut-off");
     await power("on");

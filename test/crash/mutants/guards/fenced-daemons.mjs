@@ -37,6 +37,7 @@ export const mutants = [
       "osds.map(Number))))?.ok === true",
       "osds.map(Number))))?.ok !== false",
     ],
+    ["site-emptied-by-a-taint", "last copy of a site", " && (await keepsSites())", ""],
     ["fence-keeps-pgs-inactive", "PGs are inactive", "areActive && ", ""],
   ]),
 ];

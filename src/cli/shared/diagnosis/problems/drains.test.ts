@@ -51,6 +51,11 @@ test("an evicted OSD that uses up the budget has the drain as its effect, and a 
     "jackdaw tools ceph osd ok-to-stop 2 3",
   ]);
   expect(remediesOf(status)).toContain("when its maintenance is over");
+
+  // in stretch mode, that command also allows a stop that stalls all clients
+  const pools = world.ceph.state()?.pools ?? [];
+  for (const [index, pool] of pools.entries()) pools[index] = { ...pool, peering_crush_bucket_count: 2 };
+  expect(commandsOf(await see())).toEqual(["kubectl uncordon node2"]);
 });
 
 test("a Pending mon that Ceph does not know is named as such", async () => {

@@ -1,7 +1,7 @@
 // Disruption budgets that keep daemons on nodes that are being drained. Only the tool that drains
 // hears of them.
 
-import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
+import { isStretched } from "../../../../ceph/commands/pool.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
@@ -24,13 +24,17 @@ const typeOf = (pod: Pod) => daemonTypes.find(({ app }) => app === appOf(pod))?.
 function helpWith(
   drain: BlockedDrain,
   deployments: readonly Deployment[],
-  status: CephStatus | undefined,
+  ceph: CephAnswer,
 ): Advice {
+  const status = ceph.type === "answered" ? ceph.health.status : undefined;
+  // `osd ok-to-stop` allows the stop of a site's last copy, so it proves nothing in stretch mode
+  const hasSites = ceph.type === "answered" && ceph.checks.osdMap?.pools.some(isStretched) === true;
   const { of, missing, hostnames } = drain;
   const osds = deployments
     .filter((each) => appOf(each) === apps.osd && hostnames.includes(boundTo(each) ?? ""))
     .map(idOf);
-  if (of === "osd" && missing.length > 0 && missing.every((pod) => osds.includes(idOf(pod)))) {
+  const missesOwnOsds = missing.length > 0 && missing.every((pod) => osds.includes(idOf(pod)));
+  if (of === "osd" && missesOwnOsds && !hasSites) {
     const ask = command`ceph osd ok-to-stop`;
     const words =
       "to go on with the drain instead, delete the node's other OSD Pods, but only if Ceph says that it can spare all of them";
@@ -81,7 +85,7 @@ export function drainProblems(
         lastResort: helpWith(
           drain,
           deployments,
-          ceph.type === "answered" ? ceph.health.status : undefined,
+ceph,
         ),
         follows: ["shutdown", ...missing.map((pod) => daemonTopic(typeOf(pod)))],
       };

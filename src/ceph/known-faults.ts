@@ -1,6 +1,12 @@
 import { type CephVersion, compareCephVersions } from "./ceph-version.ts";
 
-type Release = readonly [major: number, minor: number, extra: number];
+/**
+ * The version to use in each release of Ceph. Advice stays within a release, because an update to
+ * the next one cannot be undone.
+ */
+export const recommendedVersions = { 18: "18.2.7", 19: "19.2.7", 20: "20.2.5" } as const;
+
+type Release = readonly [major: keyof typeof recommendedVersions, minor: number, extra: number];
 
 /** Releases from the first to the last, with all their builds. */
 type Releases = readonly [first: Release, last: Release];
@@ -14,6 +20,7 @@ export interface KnownFault {
     | "elasticSharedBlobs"
     | "readAffinity"
     | "ecOptimizations"
+    | "securityHoles"
     | "lacksKeyType";
   readonly versions: Releases;
   /** Only an update from these versions has the fault; if absent, every cluster has it. */
@@ -22,13 +29,13 @@ export interface KnownFault {
   readonly architecture?: string;
   /** Whether the operator refuses to bring a cluster to these versions. Otherwise it only warns. */
   readonly isRefused: boolean;
-  /** The version to use instead, or a later one. */
-  readonly instead: string;
   /** The address of the report. */
   readonly source: string;
   /** Defaults of options for `ceph-osd --mkfs` that spare new OSDs the fault. */
   readonly mkfsDefaults?: Readonly<Record<string, string>>;
 }
+
+const securityRelease = "https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/";
 
 const knownFaults: readonly KnownFault[] = [
   {
@@ -39,7 +46,6 @@ const knownFaults: readonly KnownFault[] = [
     ],
     architecture: "arm64",
     isRefused: false,
-    instead: "18.2.7",
     source: "https://github.com/rook/rook/issues/14502",
   },
   {
@@ -49,7 +55,6 @@ const knownFaults: readonly KnownFault[] = [
       [18, 2, 6],
     ],
     isRefused: true,
-    instead: "18.2.7",
     source: "https://github.com/ceph/ceph/pull/61653",
   },
   {
@@ -59,7 +64,6 @@ const knownFaults: readonly KnownFault[] = [
       [19, 2, 3],
     ],
     isRefused: false,
-    instead: "19.2.4",
     source: "https://tracker.ceph.com/issues/70390",
     mkfsDefaults: { bluestore_elastic_shared_blobs: "false" },
   },
@@ -70,7 +74,6 @@ const knownFaults: readonly KnownFault[] = [
       [20, 2, 0],
     ],
     isRefused: false,
-    instead: "20.2.5",
     source: "https://github.com/rook/rook/issues/16839",
   },
   {
@@ -80,7 +83,6 @@ const knownFaults: readonly KnownFault[] = [
       [20, 2, 0],
     ],
     isRefused: false,
-    instead: "20.2.5",
     source: "https://tracker.ceph.com/issues/71642",
   },
   {
@@ -91,8 +93,19 @@ const knownFaults: readonly KnownFault[] = [
     ],
     architecture: "arm64",
     isRefused: false,
-    instead: "20.2.5",
     source: "https://github.com/rook/rook/issues/17568",
+  },
+  {
+    type: "securityHoles",
+    versions: [[19, 2, 0], [19, 2, 5]],
+    isRefused: false,
+    source: securityRelease,
+  },
+  {
+    type: "securityHoles",
+    versions: [[20, 2, 0], [20, 2, 3]],
+    isRefused: false,
+    source: securityRelease,
   },
   {
     type: "lacksKeyType",
@@ -105,7 +118,6 @@ const knownFaults: readonly KnownFault[] = [
       [19, 2, Infinity],
     ],
     isRefused: true,
-    instead: "20.2.5",
     source: "https://github.com/ceph/ceph/pull/71803",
   },
 ];
@@ -137,21 +149,37 @@ export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownF
   );
 }
 
-/** Each mend is in the same release, because an update to the next release cannot be undone. */
-const uploadMends: Readonly<Record<string, string>> = { "19.2.6": "19.2.7", "20.2.4": "20.2.5" };
+/** A fault of RGWs, which concerns only object stores. */
+export interface RgwFault extends Pick<KnownFault, "versions" | "source"> {
+  readonly type: "refusedUploads" | "copyOntoItself";
+}
 
-/**
- * The version that mends these RGWs, if they refuse uploads whose Content-Type is not signed. That
- * fault concerns only object stores. `rgw_sigv4_insecure` hides it, but reopens CVE-2026-54330.
- */
-export function mendOfUploads({
-  major,
-  minor,
-  extra,
-}: CephVersion): { readonly instead: string; readonly source: string } | undefined {
-  const instead = uploadMends[`${major}.${minor}.${extra}`];
-  if (instead === undefined) return undefined;
-  return { instead, source: "https://github.com/ceph/ceph/pull/71192" };
+// `rgw_sigv4_insecure` hides this fault, but reopens CVE-2026-54330.
+const refusedUploads = (release: Release): RgwFault => ({
+  type: "refusedUploads",
+  versions: [release, release],
+  source: "https://github.com/ceph/ceph/pull/71192",
+});
+
+const rgwFaults: readonly RgwFault[] = [
+  {
+    type: "copyOntoItself",
+    versions: [[19, 2, 0], [19, 2, 1]],
+    source: "https://github.com/ceph/ceph/pull/62711",
+  },
+  refusedUploads([19, 2, 6]),
+  refusedUploads([20, 2, 4]),
+];
+
+/** The faults of the RGWs of a version. */
+export function rgwFaultsOf(version: CephVersion): RgwFault[] {
+  return rgwFaults.filter(({ versions }) => isAmong(version, versions));
+}
+
+/** The version to use in place of those with a fault: the recommended one of their release. */
+export function versionWithout({ versions }: KnownFault | RgwFault): string {
+  const [[major]] = versions;
+  return recommendedVersions[major];
 }
 
 /** The defaults of options with which this version has to create OSDs; empty for most versions. */

@@ -1,5 +1,5 @@
 import { type CephVersion, formatCephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
-import { faultsOf, type KnownFault, mendOfUploads } from "../ceph/known-faults.ts";
+import { faultsOf, type KnownFault, type RgwFault, rgwFaultsOf, versionWithout } from "../ceph/known-faults.ts";
 import { sayLabel } from "../daemons/image/daemon-images.ts";
 import type { KubeObject } from "../kube/index.ts";
 import {
@@ -17,7 +17,7 @@ export const versionRules = {
     under: "both",
     level: "remark",
     needs: "field",
-    meaning: "This version of Ceph has a known fault that endangers data or stops daemons.",
+    meaning: "This version of Ceph has a known fault that endangers data or security, or stops daemons.",
     remedy: "Use the version that the message names.",
     find: faultyVersion,
   },
@@ -28,7 +28,16 @@ export const versionRules = {
     needs: "object",
     meaning: "The RGWs of this version of Ceph refuse the uploads of some S3 clients.",
     remedy: "Use the version that the message names.",
-    find: refusedUploads,
+    find: (_store, facts) => faultyRgws("refusedUploads", facts),
+  },
+  CopyLosesObject: {
+    kinds: ["CephObjectStore"],
+    under: "both",
+    level: "warning",
+    needs: "object",
+    meaning: "The RGWs of this version of Ceph can lose the data of an object that a client copies onto itself, as clients do to change its metadata.",
+    remedy: "Use the version that the message names.",
+    find: (_store, facts) => faultyRgws("copyOntoItself", facts),
   },
   RookModuleCrashes: {
     kinds: ["CephCluster"],
@@ -66,6 +75,7 @@ const faultWords: Readonly<Record<KnownFault["type"], string>> = {
     "whose OSDs can crash if they were created with bluestore_elastic_shared_blobs",
   readAffinity: "which corrupts data with read affinity",
   ecOptimizations: "whose OSDs can crash if a pool has allow_ec_optimizations",
+  securityHoles: "which lacks urgent security fixes, such as that for a bypass of cephx",
   lacksKeyType: "which lacks the cephx key type aes256k",
 };
 
@@ -86,14 +96,19 @@ function faultyVersion(_cluster: KubeObject, facts: HazardFacts): HazardFinding[
   const [first] = faults;
   if (cephVersion === undefined || first === undefined) return [];
   const harms = faults.map((fault) => sayFault(fault, operator)).join(", and ");
-  const message = `the cluster runs Ceph ${sayVersion(cephVersion)}, ${harms}; update to ${first.instead} or later`;
+  const message = `the cluster runs Ceph ${sayVersion(cephVersion)}, ${harms}; update to ${versionWithout(first)} or later`;
   return [{ field: "spec.cephVersion.image", cause: sayVersion(cephVersion), message }];
 }
 
-function refusedUploads(_store: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
-  const mend = cephVersion && mendOfUploads(cephVersion);
-  if (cephVersion === undefined || mend === undefined) return [];
-  const message = `the RGWs of Ceph ${sayVersion(cephVersion)} refuse uploads that do not sign their Content-Type, such as those of restic (${mend.source}); update to ${mend.instead} or later`;
+const rgwFaultWords: Readonly<Record<RgwFault["type"], string>> = {
+  refusedUploads: "refuse uploads that do not sign their Content-Type, such as those of restic",
+  copyOntoItself: "can lose an object that a client copies onto itself to change its metadata",
+};
+
+function faultyRgws(type: RgwFault["type"], { cephVersion }: HazardFacts): HazardFinding[] {
+  const fault = cephVersion && rgwFaultsOf(cephVersion).find((each) => each.type === type);
+  if (cephVersion === undefined || fault === undefined) return [];
+  const message = `the RGWs of Ceph ${sayVersion(cephVersion)} ${rgwFaultWords[type]} (${fault.source}); update to ${versionWithout(fault)} or later`;
   return [{ field: "spec.gateway", cause: sayVersion(cephVersion), message }];
 }
 

@@ -60,6 +60,10 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     start: { spec: image("20.2.4") },
     object: [CephObjectStore, objectOf(CephObjectStore, "store", storeSpec(1))],
   },
+  CopyLosesObject: {
+    start: { spec: image("19.2.1") },
+    object: [CephObjectStore, objectOf(CephObjectStore, "store", storeSpec(1))],
+  },
   RookModuleCrashes: {
     start: { spec: image("20.2.4") },
     change: { mgr: { modules: [{ name: "rook", enabled: true }] } },

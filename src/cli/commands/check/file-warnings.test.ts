@@ -177,6 +177,8 @@ ${indented(parameters, 2)}
       release('configOverride: "a = 1\\nb = 2"'),
       ["OverrideUnreadable"],
     ],
+    ["a store on Ceph 19.2.1", release("cephImage: { tag: v19.2.1 }"), ["CephVersionFaulty", "CopyLosesObject"]],
+    ["a store on Ceph 19.2.2", release("cephImage: { tag: v19.2.2 }"), ["CephVersionFaulty"]],
     ["a store on Ceph 20.2.4", release("cephImage: { tag: v20.2.4 }"), ["UploadsRefused"]],
     [
       "a pattern as a device's name",
@@ -224,7 +226,7 @@ ${indented(parameters, 2)}
 });
 
 describe("under Rook", () => {
-  const inSpec = 'cephClusterSpec: { cephVersion: { image: "ceph:v19.2.4" } }';
+  const inSpec = 'cephClusterSpec: { cephVersion: { image: "ceph:v19.2.7" } }';
   const chart = "rook-ceph-cluster";
 
   test.each<[string, string, string[]]>([
@@ -243,13 +245,13 @@ describe("under Rook", () => {
     ["cephVersion with the chart 1.18.3", release(inSpec, chart, "v1.18.3"), ["KeyRenderedTwice"]],
     [
       "cephImage with the chart 1.18.3",
-      release("cephImage: { tag: v19.2.4 }", chart, "v1.18.3"),
+      release("cephImage: { tag: v19.2.7 }", chart, "v1.18.3"),
       [],
     ],
     [
       "the mgr's module rook with Ceph 20.2.2",
       cluster("mgr: { modules: [{ name: rook, enabled: true }] }", "v20.2.2"),
-      ["RookModuleCrashes"],
+      ["CephVersionFaulty", "RookModuleCrashes"],
     ],
     ["a release candidate of Ceph 21", cluster("", "v21.1.0"), ["UnsupportedCeph"]],
     [
@@ -279,9 +281,9 @@ describe("the version of Rook's chart", () => {
 
   test.each<[string, string, string[]]>([
     ["v1.19.6", "{}", ["CephVersionFaulty"]],
-    ["v1.19.6", "cephImage: { tag: v19.2.4 }", []],
-    ["v1.19.7", "{}", []],
-    ["1.20.2", module, ["RookModuleCrashes"]],
+    ["v1.19.6", "cephImage: { tag: v19.2.7 }", []],
+    ["v1.19.7", "{}", ["CephVersionFaulty"]],
+    ["1.20.2", module, ["CephVersionFaulty", "RookModuleCrashes"]],
     ["v1.20.6", "{}", ["UploadsRefused"]],
     ["v1.18.7", tentacle, ["UnsupportedCeph"]],
     ["v1.18.7", tentacle.replace("image", "allowUnsupported: true, image"), []],

@@ -6,6 +6,7 @@ import {
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
+import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
 import { sayFault } from "../../../hazards/version-rules.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
 import { plural, sayObjects } from "../../../text.ts";
@@ -65,7 +66,7 @@ export function sayUnsupported(
     case "tooOld":
       return `${holds}; the oldest supported version is 18.2`;
     case "oldPython":
-      return `${holds}, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
+      return `${holds}, whose official image has Python 3.6, and the operator's programs need 3.9; use ${recommendedVersions[18]} or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
     case "tooNew":
       return `${holds}, newer than the supported 20.2; set cephVersion.allowUnsupported to use it anyway`;
   }
@@ -134,12 +135,12 @@ export function explainVersionRefusal(
     case "faultyVersion":
       return {
         reason: "UnsupportedVersion",
-        message: `${image}, ${sayFault(refusal.fault)}; use ${refusal.fault.instead} or later, or set cephVersion.allowUnsupported to use it anyway`,
+        message: `${image}, ${sayFault(refusal.fault)}; use ${versionWithout(refusal.fault)} or later, or set cephVersion.allowUnsupported to use it anyway`,
       };
     case "faultyUpdate":
       return {
         reason: "UpgradeRefused",
-        message: `${image}, ${sayFault(refusal.fault)}, but daemons run ${sayVersion(refusal.running)}; use ${refusal.fault.instead} or later`,
+        message: `${image}, ${sayFault(refusal.fault)}, but daemons run ${sayVersion(refusal.running)}; use ${versionWithout(refusal.fault)} or later`,
       };
     case "unhealthy":
       return {

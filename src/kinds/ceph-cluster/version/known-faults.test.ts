@@ -118,12 +118,14 @@ describe("a version that damages data", () => {
 test.each([
   [
     "19.2.3",
-    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update to 19\.2\.4 or later$/,
+    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\), and .*cephx.*; update to 19\.2\.7 or later$/,
   ],
-  ["19.2.4", /^Cluster created successfully$/],
+  ["19.2.5", /bypass of cephx .*; update to 19\.2\.7 or later$/],
+  ["20.2.3", /bypass of cephx .*; update to 20\.2\.5 or later$/],
+  ["19.2.6", /^Cluster created successfully$/],
   [
     "20.2.0",
-    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update to 20\.2\.5 or later$/,
+    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\), and .*cephx.*; update to 20\.2\.5 or later$/,
   ],
 ])("a cluster with Ceph %s is Ready, and names the known faults", async (version, message) => {
   expect(await (await start(version)).condition("Ready")).toMatchObject({
@@ -137,7 +139,7 @@ test.each([
   ["20.2.1", "rbd-mirror crashes on arm64"],
 ])("the fault of %s is reported only if a node has its architecture", async (version, words) => {
   const world = await start(version);
-  expect(await world.condition("Ready")).toMatchObject({ message: "Cluster created successfully" });
+  expect(await world.condition("Ready")).toMatchObject({ message: expect.not.stringContaining(words) });
 
   await world.kube.mergePatch(
     Node,

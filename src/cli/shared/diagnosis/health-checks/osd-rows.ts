@@ -1,3 +1,4 @@
+import { recommendedVersions } from "../../../../ceph/known-faults.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import {
   addSpace,
@@ -167,6 +168,9 @@ export const osdRows: readonly Row[] = [
     remedy: () => [
       advise(
         "let `network.addressRanges.public` of the CephCluster cover all nodes, then restart these OSDs one at a time",
+      ),
+      advise(
+        `with IPv6, Ceph 19 before 19.2.3 also reports addresses that are inside the range; then only mute the check in \`healthCheck.muteHealthWarning\`, and update to ${recommendedVersions[19]}`,
       ),
     ],
     explains: ["network"],

@@ -97,13 +97,19 @@ const knownFaults: readonly KnownFault[] = [
   },
   {
     type: "securityHoles",
-    versions: [[19, 2, 0], [19, 2, 5]],
+    versions: [
+      [19, 2, 0],
+      [19, 2, 5],
+    ],
     isRefused: false,
     source: securityRelease,
   },
   {
     type: "securityHoles",
-    versions: [[20, 2, 0], [20, 2, 3]],
+    versions: [
+      [20, 2, 0],
+      [20, 2, 3],
+    ],
     isRefused: false,
     source: securityRelease,
   },
@@ -164,7 +170,10 @@ const refusedUploads = (release: Release): RgwFault => ({
 const rgwFaults: readonly RgwFault[] = [
   {
     type: "copyOntoItself",
-    versions: [[19, 2, 0], [19, 2, 1]],
+    versions: [
+      [19, 2, 0],
+      [19, 2, 1],
+    ],
     source: "https://github.com/ceph/ceph/pull/62711",
   },
   refusedUploads([19, 2, 6]),

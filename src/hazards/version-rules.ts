@@ -1,5 +1,11 @@
 import { type CephVersion, formatCephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
-import { faultsOf, type KnownFault, type RgwFault, rgwFaultsOf, versionWithout } from "../ceph/known-faults.ts";
+import {
+  faultsOf,
+  type KnownFault,
+  type RgwFault,
+  rgwFaultsOf,
+  versionWithout,
+} from "../ceph/known-faults.ts";
 import { sayLabel } from "../daemons/image/daemon-images.ts";
 import type { KubeObject } from "../kube/index.ts";
 import {
@@ -17,7 +23,8 @@ export const versionRules = {
     under: "both",
     level: "remark",
     needs: "field",
-    meaning: "This version of Ceph has a known fault that endangers data or security, or stops daemons.",
+    meaning:
+      "This version of Ceph has a known fault that endangers data or security, or stops daemons.",
     remedy: "Use the version that the message names.",
     find: faultyVersion,
   },
@@ -35,7 +42,8 @@ export const versionRules = {
     under: "both",
     level: "warning",
     needs: "object",
-    meaning: "The RGWs of this version of Ceph can lose the data of an object that a client copies onto itself, as clients do to change its metadata.",
+    meaning:
+      "The RGWs of this version of Ceph can lose the data of an object that a client copies onto itself, as clients do to change its metadata.",
     remedy: "Use the version that the message names.",
     find: (_store, facts) => faultyRgws("copyOntoItself", facts),
   },

@@ -3,12 +3,12 @@ import { stringify } from "yaml";
 import { decideChecked } from "../../../test/support/decide-checked.ts";
 import { operatorDeployment, secretsOf, statusScene } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
+import { stretchMons, stretchZones, zoneLabel } from "../../../test/support/stretch-cluster.ts";
 import { createTestWorld, type TestWorldOptions } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
-import { stretchMons, stretchZones, zoneLabel } from "../../../test/support/stretch-cluster.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { osdDump } from "../../ceph/commands/osd.ts";
 import { setPool } from "../../ceph/commands/pool.ts";
@@ -83,7 +83,12 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     start: {
       nodes: 5,
       devices: { node1: ["sdb", "sdc"], node3: ["sdb"], node4: ["sdb"] },
-      spec: { mon: { count: 3, stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" } } },
+      spec: {
+        mon: {
+          count: 3,
+          stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain: "osd" },
+        },
+      },
     },
     zones: stretchZones.slice(0, 5),
   },

@@ -1,6 +1,13 @@
 import { pgState } from "../state/placement-groups.ts";
 import { flaggedPools, levelOf } from "../state/sim-space.ts";
-import { fullVersion, releaseName, type SimOsd, type SimPool, type SimState, stamp } from "../state/sim-state.ts";
+import {
+  fullVersion,
+  releaseName,
+  type SimOsd,
+  type SimPool,
+  type SimState,
+  stamp,
+} from "../state/sim-state.ts";
 
 /** Ids of the CRUSH bucket types. */
 export const bucketTypes: Readonly<Record<string, number>> = {

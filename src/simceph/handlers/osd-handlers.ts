@@ -161,7 +161,8 @@ export const osdHandlers: Readonly<SimHandlers> = {
     const pg_stats = state.pools.flatMap((pool) => {
       const is = pgState(state, pool);
       const isAsked =
-        call.command["states"] === undefined || list(call, "states").some((word) => is.includes(word));
+        call.command["states"] === undefined ||
+        list(call, "states").some((word) => is.includes(word));
       if (osdsOfPool(state, pool, [osd]).length === 0 || !isAsked) return [];
       return samplePgs(state, pool, osd).map((peers, pg) => ({
         pgid: `${pool.pool}.${pg.toString(16)}`,

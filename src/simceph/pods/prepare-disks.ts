@@ -139,8 +139,12 @@ function withOsdPartitions(refused: Refused, osds: readonly Osd[]): Refused {
 function withMount(refused: Refused, all: readonly SimDisk[]): Refused {
   const [path = "", code] = refused;
   const [folder] = all
-    .filter(({ name }) => code === "partitions" && isPartOf(name, diskNamed(all, path)?.name ?? path))
-    .flatMap(({ content }) => (content.type === "obstacle" && content.why[0] === "mounted" ? content.why.slice(1) : []));
+    .filter(
+      ({ name }) => code === "partitions" && isPartOf(name, diskNamed(all, path)?.name ?? path),
+    )
+    .flatMap(({ content }) =>
+      content.type === "obstacle" && content.why[0] === "mounted" ? content.why.slice(1) : [],
+    );
   return folder === undefined ? refused : [path, "belowMount", folder];
 }
 
@@ -269,7 +273,8 @@ function refusal(
 
 /** Whether it has data without a signature, which only useAllDevices spares. */
 const hasHiddenData = (content: DiskContent) =>
-  content.type === "obstacle" && ["usbWithData", "partitionWithData"].includes(content.why[0] ?? "");
+  content.type === "obstacle" &&
+  ["usbWithData", "partitionWithData"].includes(content.why[0] ?? "");
 
 /** Whether it is an LVM logical volume, which is an OSD only if the spec names it. */
 const isVolume = (content: DiskContent) => content.type === "obstacle" && content.why[0] === "lvm";

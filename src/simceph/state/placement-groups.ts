@@ -38,7 +38,8 @@ export function pgState(state: SimState, pool: SimPool): string {
       : state.pace === undefined
         ? ["undersized"]
         : ["undersized", "degraded"];
-  if (copies < pool.min_size || missesSite(state, pool, (osd) => !osd.up)) return [...undersized, ...growth, "peered"].join("+");
+  if (copies < pool.min_size || missesSite(state, pool, (osd) => !osd.up))
+    return [...undersized, ...growth, "peered"].join("+");
   const moving =
     state.pace === undefined
       ? []
@@ -123,9 +124,14 @@ export function samplePgs(state: SimState, pool: SimPool, osd: SimOsd): number[]
   const isHere = (each: SimOsd) => siteOf(state, each) === siteOf(state, osd);
   const farCopies = copiesLeft(state, pool, (each) => isHere(each) || lacksCopy(each));
   const far = osdsThatAre(state, (each) => !isHere(each) && !lacksCopy(each)).slice(0, farCopies);
-  const partners = osdsThatAre(state, (each) => holdsData(each) && areSitePair(state, pool, osd, each));
+  const partners = osdsThatAre(
+    state,
+    (each) => holdsData(each) && areSitePair(state, pool, osd, each),
+  );
   const pairs = partners.length === 0 ? [[osd]] : partners.map((partner) => [osd, partner]);
-  return pairs.map((pair) => [...pair, ...far].filter((each) => !lacksCopy(each)).map(({ id }) => id));
+  return pairs.map((pair) =>
+    [...pair, ...far].filter((each) => !lacksCopy(each)).map(({ id }) => id),
+  );
 }
 
 /**

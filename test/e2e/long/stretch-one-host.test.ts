@@ -22,7 +22,13 @@ const monServices = () => listObjects<Service>(namespace, "services", "app=rook-
 const addresses = async () => (await monServices()).map(({ spec }) => spec?.clusterIP);
 const osdsIn = (zone: string) => ceph<number[]>("osd", "ls-tree", zone);
 const scaleOsds = (ids: readonly number[], replicas: number) =>
-  kubectl(["scale", "-n", namespace, `--replicas=${replicas}`, ...ids.map((id) => `deployment/rook-ceph-osd-${id}`)]);
+  kubectl([
+    "scale",
+    "-n",
+    namespace,
+    `--replicas=${replicas}`,
+    ...ids.map((id) => `deployment/rook-ceph-osd-${id}`),
+  ]);
 
 interface OsdMap {
   readonly epoch: number;
@@ -50,13 +56,24 @@ async function waitForPgs(state: RegExp): Promise<void> {
 
 function requestCpu(cpu: string): Promise<string> {
   const patch = JSON.stringify({ spec: { resources: { osd: { requests: { cpu } } } } });
-  return kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", patch]);
+  return kubectl([
+    "patch",
+    "-n",
+    namespace,
+    "cephcluster",
+    clusterName,
+    "--type=merge",
+    "-p",
+    patch,
+  ]);
 }
 
 async function waitForUpdate(cpu: string): Promise<void> {
   const check = async () => {
     const osds = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-osd");
-    const requests = osds.map(({ spec }) => spec?.template.spec?.containers[0]?.resources?.requests);
+    const requests = osds.map(
+      ({ spec }) => spec?.template.spec?.containers[0]?.resources?.requests,
+    );
     expect(requests.map((each) => each?.["cpu"])).toEqual([cpu, cpu, cpu, cpu]);
   };
   await eventually("all OSDs have the change", check, { seconds: 300 });
@@ -179,7 +196,9 @@ describe("a stretch cluster with one node in each zone", () => {
 
     test("is needed by all PGs, although Ceph lets it stop", async () => {
       const west = await osdsIn("west");
-      expect(await toolbox(["ceph", "osd", "ok-to-stop", ...west.map(String)])).toMatch(/"ok_to_stop": ?true/);
+      expect(await toolbox(["ceph", "osd", "ok-to-stop", ...west.map(String)])).toMatch(
+        /"ok_to_stop": ?true/,
+      );
       await scaleOsds(west, 0);
       try {
         await waitForPgs(/^undersized.*peered/);

@@ -158,8 +158,7 @@ export const diskCases: readonly WhyNotCase[] = [
     {
       cause: "a mounted device",
       reason: "DevicesRefused",
-      message:
-        "<node> <device> is mounted at <path>; keep it, and use an empty disk instead",
+      message: "<node> <device> is mounted at <path>; keep it, and use an empty disk instead",
     },
     "sdc=!mounted",
     { path: "/data" },

@@ -32,7 +32,7 @@ const printed = async (files: Files | string, operator?: Operator) =>
   explainFiles(await check(files, operator), plainScreen, operator);
 
 const indented = (text: string, by: number) => text.replaceAll(/^(?=.)/gm, " ".repeat(by));
-const release = (values: string, chart = "rook-ceph-cluster", version = "v1.20.1") =>
+const release = (values: string, chart = "rook-ceph-cluster", version = "v1.20.x") =>
   `kind: HelmRelease
 metadata: { name: storage, namespace: rook-ceph }
 spec:
@@ -177,7 +177,11 @@ ${indented(parameters, 2)}
       release('configOverride: "a = 1\\nb = 2"'),
       ["OverrideUnreadable"],
     ],
-    ["a store on Ceph 19.2.1", release("cephImage: { tag: v19.2.1 }"), ["CephVersionFaulty", "CopyLosesObject"]],
+    [
+      "a store on Ceph 19.2.1",
+      release("cephImage: { tag: v19.2.1 }"),
+      ["CopyLosesObject", "CephVersionFaulty"],
+    ],
     ["a store on Ceph 19.2.2", release("cephImage: { tag: v19.2.2 }"), ["CephVersionFaulty"]],
     ["a store on Ceph 20.2.4", release("cephImage: { tag: v20.2.4 }"), ["UploadsRefused"]],
     [

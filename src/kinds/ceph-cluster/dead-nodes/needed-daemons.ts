@@ -43,7 +43,12 @@ export async function daemonsWait(
  * The node's mons if the quorum needs them, or else its OSDs if PGs need them, such as `osd.3`.
  * Without an answer of Ceph, a daemon counts as needed.
  */
-async function neededDaemons(world: World, ceph: Ceph, node: Stored<Node>, { pools }: OsdMap): Promise<string[]> {
+async function neededDaemons(
+  world: World,
+  ceph: Ceph,
+  node: Stored<Node>,
+  { pools }: OsdMap,
+): Promise<string[]> {
   const mons = idsOn(world.pods, node, "mon");
   if (mons.length > 0 && (await orUndefined(monOkToStop(ceph, mons)))?.ok !== true)
     return mons.map((id) => `mon.${id}`);
@@ -54,7 +59,9 @@ async function neededDaemons(world: World, ceph: Ceph, node: Stored<Node>, { poo
   const mayStop =
     areActive && (await orUndefined(osdOkToStop(ceph, osds.map(Number))))?.ok === true;
   const keepsSites = () =>
-    orUndefined(askForEmptiedSite(ceph, osds.map(Number), pools).then((site) => site === undefined));
+    orUndefined(
+      askForEmptiedSite(ceph, osds.map(Number), pools).then((site) => site === undefined),
+    );
   return mayStop && (await keepsSites()) ? [] : osds.map((id) => `osd.${id}`);
 }
 

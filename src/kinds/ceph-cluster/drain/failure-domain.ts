@@ -26,7 +26,9 @@ export function failureDomainsOf(
   const used = pools.map((pool) => ({
     pool,
     // a stretched pool cannot spare a site, although its rule spreads over sites
-    type: isStretchedOverOsds(pool, rules) ? "osd" : domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)),
+    type: isStretchedOverOsds(pool, rules)
+      ? "osd"
+      : domainOf(rules.find(({ rule_id }) => rule_id === pool.crush_rule)),
   }));
   const type = bucketTypes.find((level) => used.some((each) => each.type === level)) ?? "host";
   const isKnown = labelled.every(

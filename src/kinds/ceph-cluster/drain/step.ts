@@ -189,7 +189,10 @@ async function manage(
     drained === undefined
       ? []
       : questionableRest({ osds, open, wereClean, isMoving }, drained, doubtfulPools);
-  const verdict = rest.length === 0 ? undefined : await askToStopOsds(ceph, act, rest, map.pools, { mayEmptySite });
+  const verdict =
+    rest.length === 0
+      ? undefined
+      : await askToStopOsds(ceph, act, rest, map.pools, { mayEmptySite });
   const maintenanceMs = world.context.spec.disruptionManagement.osdMaintenanceTimeoutMs;
   const facts = { osds, pgs: reported, open, restMayStop: verdict?.ok, maintenanceMs, now };
   const { regime, pgs } = await decideOnCurrentPgs(world, act, facts, seen.budgets);

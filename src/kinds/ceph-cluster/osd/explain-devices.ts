@@ -146,13 +146,24 @@ const isOccupied = ({ refusal }: RefusedDevice) =>
  * refusal, such as the OSD of an earlier cluster, needs the remedy of that refusal instead.
  */
 function sayAttach(refused: readonly RefusedDevice[]): string[] {
-  const unfit = ["usbWithData", "partitionWithData", "podVolume", "tooSmall", "readOnly", "type", "inUse", "untold"];
+  const unfit = [
+    "usbWithData",
+    "partitionWithData",
+    "podVolume",
+    "tooSmall",
+    "readOnly",
+    "type",
+    "inUse",
+    "untold",
+  ];
   const isNoCandidate = (device: RefusedDevice) =>
     !device.named && (isOccupied(device) || unfit.includes(device.refusal.code));
   const hostnames = [...Map.groupBy(refused, ({ hostname }) => hostname)]
     .filter(([, devices]) => devices.every(isNoCandidate))
     .map(([hostname]) => hostname);
-  return hostnames.length === 0 ? [] : [`attach an empty disk of at least 5 GiB to ${sayObjects(hostnames)}`];
+  return hostnames.length === 0
+    ? []
+    : [`attach an empty disk of at least 5 GiB to ${sayObjects(hostnames)}`];
 }
 
 function sayRefused(refused: readonly RefusedDevice[]): string[] {
@@ -160,7 +171,10 @@ function sayRefused(refused: readonly RefusedDevice[]): string[] {
     const { what, help } = explainDevice(device);
     // A device that the spec does not name may be the system's, even if the Job sees no mount.
     const isLeftAlone = !device.named && isOccupied(device);
-    return { object: nameOf(device), trouble: { what, since: undefined, help: isLeftAlone ? [] : help } };
+    return {
+      object: nameOf(device),
+      trouble: { what, since: undefined, help: isLeftAlone ? [] : help },
+    };
   });
   return sayTroubles(troubled, 0, 5);
 }

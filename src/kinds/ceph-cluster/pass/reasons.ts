@@ -156,7 +156,8 @@ export const clusterReasons = {
   NoUsableDevices: {
     severity: "fault",
     meaning: "the spec selects devices, but no node, or no empty device",
-    helps: "attach an empty disk of at least 5 GiB; the message names the reason for each node or device, or the missing field",
+    helps:
+      "attach an empty disk of at least 5 GiB; the message names the reason for each node or device, or the missing field",
   },
   RemovingOSDs: {
     meaning:

@@ -1,11 +1,11 @@
+import type { Ceph, CephCommandOptions } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
+import { crushDump } from "../../../ceph/commands/crush.ts";
 import type { OsdStopReport } from "../../../ceph/commands/osd.ts";
 import { osdOkToStop } from "../../../ceph/commands/osd.ts";
 import { irregularPgsOn, type PlacedPg, pgsOn } from "../../../ceph/commands/pg.ts";
 import { isStretched, type PoolDetail } from "../../../ceph/commands/pool.ts";
 import { type Site, siteThatNeeds } from "../../../ceph/sites.ts";
-import type { Ceph, CephCommandOptions } from "../../../ceph/ceph.ts";
-import { crushDump } from "../../../ceph/commands/crush.ts";
 import type { ObservedCeph } from "../../../reconcile/pass/pass.ts";
 import type { Act } from "../pass/act.ts";
 

@@ -13,12 +13,20 @@ import { typedStore } from "../../../simkube/index.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };
-const onFourNodes = (...disks: string[]) => ({ node1: disks, node2: disks, node3: disks, node4: disks });
+const onFourNodes = (...disks: string[]) => ({
+  node1: disks,
+  node2: disks,
+  node3: disks,
+  node4: disks,
+});
 const onTwoNodes = (...disks: string[]) => ({ node1: disks, node3: disks });
 const moreCpu = { resources: { osd: { requests: { cpu: "200m" } } } };
 
 async function stretchScene(devices: Record<string, string[]>, subFailureDomain: string) {
-  const mon = { ...stretchMons, stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain } };
+  const mon = {
+    ...stretchMons,
+    stretchCluster: { ...stretchMons.stretchCluster, subFailureDomain },
+  };
   const spec = { mon, dashboard: { enabled: false }, crashCollector: { disable: true } };
   const world = await createTestWorld({ devices, nodes: 6, spec, timing: { startMs: 2000 } });
   const { kube, ceph, clock, sim } = world;
@@ -29,7 +37,8 @@ async function stretchScene(devices: Record<string, string[]>, subFailureDomain:
   await world.settle();
   expect(ceph.state()?.stretch).toBeDefined();
   const osds = await placedOsds(world);
-  const idsOn = (node: string) => osds.filter(({ hostname }) => hostname === node).map(({ id }) => id);
+  const idsOn = (node: string) =>
+    osds.filter(({ hostname }) => hostname === node).map(({ id }) => id);
 
   /** Runs the operator. Returns whether a PG was inactive, and the most OSDs that were down. */
   const run = async (seconds: number) => {
@@ -40,7 +49,8 @@ async function stretchScene(devices: Record<string, string[]>, subFailureDomain:
       const down = (await osdDump(ceph.admin())).osds.filter(({ up }) => up === 0);
       const state = ceph.state();
       seen.mostDown = Math.max(seen.mostDown, down.length);
-      seen.hasStalled ||= !state || pgStates(state).some((pgs) => !pgs.state_name.includes("active"));
+      seen.hasStalled ||=
+        !state || pgStates(state).some((pgs) => !pgs.state_name.includes("active"));
     }
     return seen;
   };
@@ -57,7 +67,11 @@ async function stretchScene(devices: Record<string, string[]>, subFailureDomain:
         .map(({ metadata }) => Number(metadata.labels?.["ceph-osd-id"])),
     stop: async (ids: readonly number[]) => {
       for (const id of ids)
-        await kube.mergePatch(Deployment, { namespace, name: `rook-ceph-osd-${id}` }, { spec: { replicas: 0 } });
+        await kube.mergePatch(
+          Deployment,
+          { namespace, name: `rook-ceph-osd-${id}` },
+          { spec: { replicas: 0 } },
+        );
     },
     /** Leaves the node only these disks, and restarts its OSDs. */
     keepDisks: async (node: string, disks: string) => {
@@ -70,7 +84,10 @@ async function stretchScene(devices: Record<string, string[]>, subFailureDomain:
 
 describe("a site with two storage nodes", () => {
   test("is updated and then drained one node at a time", async () => {
-    const { change, run, drain, notUpdated } = await stretchScene(onFourNodes("sdb", "sdc"), "host");
+    const { change, run, drain, notUpdated } = await stretchScene(
+      onFourNodes("sdb", "sdc"),
+      "host",
+    );
     await change(moreCpu);
     expect(await run(120)).toEqual({ hasStalled: false, mostDown: 2 });
     expect(await notUpdated()).toEqual([]);
@@ -136,7 +153,10 @@ describe("a site with one storage node", () => {
   });
 
   test("holds an update while a user has stopped its other OSD", async () => {
-    const { stop, idsOn, change, run, status } = await stretchScene(onTwoNodes("sdb", "sdc"), "osd");
+    const { stop, idsOn, change, run, status } = await stretchScene(
+      onTwoNodes("sdb", "sdc"),
+      "osd",
+    );
     await stop(idsOn("node3").slice(0, 1));
     await run(10);
     await change(moreCpu);

@@ -10,9 +10,9 @@ import {
   setTiebreaker,
 } from "../../../ceph/commands/mon.ts";
 import { poolDetails } from "../../../ceph/commands/pool.ts";
+import { sitesOfType } from "../../../ceph/sites.ts";
 import { isMonDeployment } from "../../../daemons/known-mons.ts";
 import { daemonContainer } from "../../../daemons/pod/daemon-container.ts";
-import { sitesOfType } from "../../../ceph/sites.ts";
 import { findHazards } from "../../../hazards/find-hazards.ts";
 import { stretchRules } from "../../../hazards/stretch-rules.ts";
 import { hazardResult } from "../../../reconcile/pass/hazard-result.ts";
@@ -132,7 +132,9 @@ export async function ensureFailureReports(
   if (stretch === undefined || state?.isEnabled !== true) return { outcome: done };
   const crush = await crushDump(act.ceph);
   const small = sitesOfType(crush, stretch.domain).filter(({ hosts }) => hosts.length === 1);
-  const zones = stretch.dataZones.filter((zone) => small.some(({ name }) => name === crushName(zone)));
+  const zones = stretch.dataZones.filter((zone) =>
+    small.some(({ name }) => name === crushName(zone)),
+  );
   if (zones.length === 0) return { outcome: done };
   const isChosen = (await configDump(act.ceph)).some(
     ({ section, name }) =>
@@ -143,7 +145,8 @@ export async function ensureFailureReports(
   const { cluster } = world;
   const hazards = findHazards(cluster, { operator: "jackdaw", cluster, crush });
   const { warnings } = hazardResult(hazards.filter(({ code }) => code in stretchRules));
-  const lacking = stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)];
+  const lacking =
+    stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)];
   return { outcome: done, warnings: [...lacking, ...warnings] };
 }
 

@@ -3,10 +3,10 @@ import {
   compareCephVersions,
   formatCephVersion,
 } from "../../../ceph/ceph-version.ts";
+import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
-import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
 import { sayFault } from "../../../hazards/version-rules.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
 import { plural, sayObjects } from "../../../text.ts";

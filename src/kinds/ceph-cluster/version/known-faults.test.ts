@@ -139,7 +139,9 @@ test.each([
   ["20.2.1", "rbd-mirror crashes on arm64"],
 ])("the fault of %s is reported only if a node has its architecture", async (version, words) => {
   const world = await start(version);
-  expect(await world.condition("Ready")).toMatchObject({ message: expect.not.stringContaining(words) });
+  expect(await world.condition("Ready")).toMatchObject({
+    message: expect.not.stringContaining(words),
+  });
 
   await world.kube.mergePatch(
     Node,

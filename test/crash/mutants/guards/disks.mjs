@@ -556,7 +556,12 @@ export const mutants = [
     ["spared-usb-disk", "spares a USB disk with data", "if is_usb(device) and", "if False and"],
     ["spared-without-udev", "only sysfs", "device.sys) is not None", '"") is not None'],
     ["spared-partition", "spares a partition of Windows", "not in LINUX_TYPES", "in ()"],
-    ["spared-unless-divided", "partition of a USB disk", ' and divider_of(disk_of(device)) == WANTED["fsid"]', ""],
+    [
+      "spared-unless-divided",
+      "partition of a USB disk",
+      ' and divider_of(disk_of(device)) == WANTED["fsid"]',
+      "",
+    ],
   ]),
   ...inFile("src/scripts/prepare_osds.py", othersData, [
     ["spared-system-disk", "names the mount", "mount_above(device, mounts())", '""'],

@@ -224,5 +224,4 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/storage/batch-domain.test.ts",
     named: "stretched",
   },
-
 ];

@@ -54,7 +54,8 @@ test("an evicted OSD that uses up the budget has the drain as its effect, and a 
 
   // in stretch mode, that command also allows a stop that stalls all clients
   const pools = world.ceph.state()?.pools ?? [];
-  for (const [index, pool] of pools.entries()) pools[index] = { ...pool, peering_crush_bucket_count: 2 };
+  for (const [index, pool] of pools.entries())
+    pools[index] = { ...pool, peering_crush_bucket_count: 2 };
   expect(commandsOf(await see())).toEqual(["kubectl uncordon node2"]);
 });
 

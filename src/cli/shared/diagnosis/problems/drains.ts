@@ -82,11 +82,7 @@ export function drainProblems(
         code: "DrainBlocked",
         summary: `A drain of ${sayObjects(hostnames)} cannot end: PodDisruptionBudget ${name} allows no eviction${why}`,
         help: [],
-        lastResort: helpWith(
-          drain,
-          deployments,
-ceph,
-        ),
+        lastResort: helpWith(drain, deployments, ceph),
         follows: ["shutdown", ...missing.map((pod) => daemonTopic(typeOf(pod)))],
       };
     });

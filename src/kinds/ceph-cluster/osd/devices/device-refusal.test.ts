@@ -67,12 +67,7 @@ describe("why a device is not used", () => {
       "name it in devices, for tests only",
     ],
     ["type", ["crypt"], "is a device of type crypt", "use a whole disk or a partition instead"],
-    [
-      "mounted",
-      ["/data"],
-      "is mounted at /data",
-      "keep it, and use an empty disk instead",
-    ],
+    ["mounted", ["/data"], "is mounted at /data", "keep it, and use an empty disk instead"],
     [
       "partitions",
       ["sdc1, sdc2"],

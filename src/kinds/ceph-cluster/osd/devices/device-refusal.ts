@@ -176,7 +176,18 @@ function explainFailure(failure: Failure): ExplainedRefusal {
 }
 
 /** Devices that contain data or are used by other devices. */
-const contentCodes = ["partitions", "held", "path", "stray", "ambivalent", "fileSystem", "signature", "signatureFields", "udevSignature", "partitionTable"] as const;
+const contentCodes = [
+  "partitions",
+  "held",
+  "path",
+  "stray",
+  "ambivalent",
+  "fileSystem",
+  "signature",
+  "signatureFields",
+  "udevSignature",
+  "partitionTable",
+] as const;
 
 type Content = Extract<DeviceRefusal, { code: (typeof contentCodes)[number] }>;
 

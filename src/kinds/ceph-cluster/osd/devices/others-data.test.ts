@@ -4,7 +4,12 @@ import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../../test/support/has-python.ts";
-import { osdWorld, patchSpec, placedOsds, readiness } from "../../../../../test/support/osd-world.ts";
+import {
+  osdWorld,
+  patchSpec,
+  placedOsds,
+  readiness,
+} from "../../../../../test/support/osd-world.ts";
 import { pythonScene } from "../../../../../test/support/python-scene.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
@@ -54,11 +59,22 @@ function inspect(disks: readonly Disk[], more: object = {}): Record<string, stri
         expect(spawnSync("sfdisk", ["--no-tell-kernel", path], { input: table }).status).toBe(0);
     }
     const selection = { devices: [], deviceFilter: "", devicePathFilter: "", useAllDevices: true };
-    const known = disks.map(({ name, label }, index) => [name, { number: `8:${index}`, label }] as const);
-    const wanted = { fsid, node: "node1", root, disks: Object.fromEntries(known), ...selection, ...more };
+    const known = disks.map(
+      ({ name, label }, index) => [name, { number: `8:${index}`, label }] as const,
+    );
+    const wanted = {
+      fsid,
+      node: "node1",
+      root,
+      disks: Object.fromEntries(known),
+      ...selection,
+      ...more,
+    };
     const env = { ...process.env, WANTED: JSON.stringify(wanted) };
     expect(spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" }).stderr).toBe("");
-    const answer = readFileSync(join(root, "answer"), "utf8").replaceAll(root, "").replaceAll("/dev/", "");
+    const answer = readFileSync(join(root, "answer"), "utf8")
+      .replaceAll(root, "")
+      .replaceAll("/dev/", "");
     const { osds, refused } = JSON.parse(answer) as Record<"osds" | "refused", string[][]>;
     return Object.fromEntries([
       ...osds.map(([, , device = ""]) => [device, "osd"] as const),
@@ -79,7 +95,11 @@ withTools("useAllDevices", () => {
   test.each<[string, Disk, string]>([
     ["spares a USB disk with data", usb, "usbWithData"],
     ["spares a USB disk with data after a blank block", { ...usb, dataAt: 65_536 }, "usbWithData"],
-    ["spares a USB disk that only sysfs reveals", { name: "sdb", bus: "usb2/2-1", dataAt: 0 }, "usbWithData"],
+    [
+      "spares a USB disk that only sysfs reveals",
+      { name: "sdb", bus: "usb2/2-1", dataAt: 0 },
+      "usbWithData",
+    ],
     ["takes a USB disk whose beginning is blank", { ...usb, dataAt: 2 ** 20 }, "osd"],
     ["takes an inner disk after wipefs", { ...usb, udev: "E:ID_BUS=ata\n" }, "osd"],
     ["keeps the OSD of a USB disk", { ...usb, label: { ceph_fsid: fsid, whoami: "3" } }, "osd"],
@@ -102,7 +122,11 @@ withTools("useAllDevices", () => {
 
   test.each([
     ["spares a partition of a USB disk", "backup", { sdb1: "usbWithData" }],
-    ["finishes a USB disk that it has divided", `${fsid.replaceAll("-", "")}-1`, { "sdb-part1": "osd" }],
+    [
+      "finishes a USB disk that it has divided",
+      `${fsid.replaceAll("-", "")}-1`,
+      { "sdb-part1": "osd" },
+    ],
   ])("%s", (_, name, result) => {
     const disk = { name: "sdb", bus: "usb2/2-1", table: `label: gpt\nname=${name}\n` };
 
@@ -138,22 +162,29 @@ describe("the status", () => {
   ])("first asks for a disk, and advises no wipe, if the only disk %s", async (_, disks) => {
     const said = await readiness(await osdWorld([disks], all));
 
-    expect(said).toContain("no device can be used; attach an empty disk of at least 5 GiB to node1; node1 /dev/sda ");
+    expect(said).toContain(
+      "no device can be used; attach an empty disk of at least 5 GiB to node1; node1 /dev/sda ",
+    );
     expect(said).not.toMatch(/wipe|; ;/);
   });
 
   test("advises no wipe of a named disk that has a mounted partition", async () => {
     const said = await readiness(await osdWorld(["sda sda1=!mounted"], naming("sda")));
 
-    expect(said).toContain("/dev/sda has a partition or volume that the node uses (/data); keep it");
+    expect(said).toContain(
+      "/dev/sda has a partition or volume that the node uses (/data); keep it",
+    );
     expect(said).not.toContain("wipe");
   });
 
-  test.each(["usb", "windows"])("says to name all disks, which takes one with data (%s)", async (kind) => {
-    const world = await osdWorld([`sdb=!${kind}`], all);
-    expect(await readiness(world)).toContain("name it and all other disks for this node's OSDs");
-    await patchSpec(world, { storage: { ...naming("sdb"), useAllDevices: false } });
+  test.each(["usb", "windows"])(
+    "says to name all disks, which takes one with data (%s)",
+    async (kind) => {
+      const world = await osdWorld([`sdb=!${kind}`], all);
+      expect(await readiness(world)).toContain("name it and all other disks for this node's OSDs");
+      await patchSpec(world, { storage: { ...naming("sdb"), useAllDevices: false } });
 
-    expect(await placedOsds(world)).toHaveLength(1);
-  });
+      expect(await placedOsds(world)).toHaveLength(1);
+    },
+  );
 });

@@ -110,7 +110,21 @@ export function layOutForLosses(facts: SpaceFacts): Layouts {
   );
 }
 
-function layOutDisks({ crush, osdMap }: SpaceFacts, disks: readonly Disk[]): Layouts {
+/** The maps that the mons have, also without a mgr. */
+export type Maps = Pick<SpaceFacts, "crush" | "osdMap">;
+
+/**
+ * Like `layOut`, but with each OSD up, in and of the same weight. So the result has the places that
+ * the rules allow, and does not change while OSDs are away.
+ */
+export function layOutRules({ crush, osdMap }: Maps): Layouts {
+  const osds = osdMap.osds.map((osd) => ({ ...osd, up: 1, in: 1, weight: 1 }) as const);
+  const use = osds.map(({ osd }) => ({ id: osd, crush_weight: 1, kb: 0, kb_used_data: 0, pgs: 0 }));
+  const noData = { pools: [], dataChunks: new Map(), metadata: [], pgStates: [], pgs: [] };
+  return layOut({ crush, osdMap: { ...osdMap, osds }, use, ...noData });
+}
+
+function layOutDisks({ crush, osdMap }: Maps, disks: readonly Disk[]): Layouts {
   const tree = treeOf(crush, disks);
   const rules = new Map(crush.rules.map((rule) => [rule.rule_id, rule]));
   // the operators give each pool a rule of its own, and most of these are equal

@@ -42,6 +42,13 @@ test("an OSD that is fuller than the others is the limit", () => {
   expect(poolsOf(spaceFacts(disks))).toEqual([{ room: 40, type: "osd", osd: 3, host: "b" }]);
 });
 
+test("a larger disk that has kept its former weight is the limit, and not the small one beside it", () => {
+  const facts = spaceFacts(hostsOf({ a: [400, 100], b: [400, 100], c: [400, 100] }));
+  const use = facts.use.map((osd) => ({ ...osd, crush_weight: 100 / 1024 }));
+
+  expect(poolsOf({ ...facts, use })).toEqual([{ room: 190, type: "weight", osd: 0, host: "a" }]);
+});
+
 test("a quota of bytes or of objects is the limit if it comes first", () => {
   const pools = [
     { pool_name: "bytes", stored: 4, quota_max_bytes: 10 * GiB },

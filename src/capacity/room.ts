@@ -8,6 +8,7 @@ import { type Disk, type Layout, type Layouts, type Spread, shareOf } from "./la
 import type { RoomFacts } from "./observe.ts";
 import { dataChunksOf, partOfPool, pgsOfPools } from "./pgs.ts";
 import { addTo, highest, sumOf } from "./sums.ts";
+import { isUnderweight } from "./weights.ts";
 
 /** What keeps a pool from storing more. */
 export type Limit =
@@ -17,6 +18,8 @@ export type Limit =
   | { readonly type: "smallDomain"; readonly domainType: string; readonly name: string }
   /** A domain so large that it would need more than one copy of each PG to fill. */
   | { readonly type: "largeDomain"; readonly domainType: string; readonly name: string }
+  /** An OSD that stays partly empty, because its CRUSH weight is far below its size. */
+  | { readonly type: "weight"; readonly osd: number; readonly host: string | undefined }
   /** An OSD that fills well before the others. */
   | {
       readonly type: "osd";
@@ -173,7 +176,7 @@ interface Fill {
 /** A pool whose first OSD is full with less than this part of the free space used has a cause. */
 const evenEnough = 0.85;
 
-function fillOf({ osdMap }: RoomFacts, layout: Layout, shares: Shares): Fill {
+function fillOf({ osdMap, use }: RoomFacts, layout: Layout, shares: Shares): Fill {
   const takers = [...shares].filter(([{ size, isIn }, share]) => size > 0 && isIn && share > 0);
   // data on its way needs its new place already, and frees its old one only at the end
   const freeOf = ({ size, used, coming }: Disk, ratio: number) =>
@@ -190,8 +193,21 @@ function fillOf({ osdMap }: RoomFacts, layout: Layout, shares: Shares): Fill {
   const free = sumOf(reporting, (disk) => freeOf(disk, osdMap.full_ratio));
   const isEven = untilFull * sumOf(takers, ([, share]) => share) >= evenEnough * free;
   const ofOsd = { type: "osd", osd: first.id, host: first.host } as const;
-  const limit = domainLimitOf(layout, first) ?? (isEven ? ({ type: "disks" } as const) : ofOsd);
-  return { first, untilFull, untilNearfull, limit };
+  const ofDisks: Limit = isEven ? { type: "disks" } : (weightLimitOf(use, layout, first) ?? ofOsd);
+  return { first, untilFull, untilNearfull, limit: domainLimitOf(layout, first) ?? ofDisks };
+}
+
+/** The limit that comes from a larger disk with a low weight, if that could relieve `first`. */
+function weightLimitOf(use: RoomFacts["use"], layout: Layout, first: Disk): Limit | undefined {
+  const light = new Set(use.filter(isUnderweight).map(({ id }) => id));
+  if (light.has(first.id)) return undefined;
+  // if all data needs each domain, a disk can take only the data of its own domain
+  const neighbors = (layout.spreads ?? []).flatMap(({ domains, copies }) => {
+    const own = domains.filter(({ disks }) => disks.includes(first));
+    return own.length > 0 && domains.length > copies ? domains : own;
+  });
+  const disk = neighbors.flatMap(({ disks }) => disks).find(({ id }) => light.has(id));
+  return disk && { type: "weight", osd: disk.id, host: disk.host };
 }
 
 /** The limit that comes from domains of unequal sizes, if these make `first` fill first. */

@@ -31,6 +31,7 @@ export const names = {
 export const apps = {
   mon: "rook-ceph-mon",
   mgr: "rook-ceph-mgr",
+  osd: "rook-ceph-osd",
   prepare: "rook-ceph-osd-prepare",
 } as const;
 

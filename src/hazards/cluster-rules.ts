@@ -1,9 +1,11 @@
 import { attachmentsOf } from "../api/ceph-cluster/attachments.ts";
 import { mclockSwitch, overriddenByMclock } from "../api/ceph-cluster/overridden-by-mclock.ts";
+import { sayHelp } from "../daemons/diagnosis/advice.ts";
 import { hasEnded } from "../daemons/pod/pods.ts";
 import type { KubeObject, Pod } from "../kube/index.ts";
 import { plural } from "../text.ts";
 import { clusterSpecOf, type HazardFacts, type HazardFinding, type HazardRules } from "./hazard.ts";
+import { helpWithLeftNetwork, leftNetworks } from "./left-settings.ts";
 import { similarName } from "./similar-name.ts";
 
 const ofCluster = { kinds: ["CephCluster"], under: "both" } as const;
@@ -52,6 +54,16 @@ export const clusterRules = {
     meaning: "The operator's Pod is not attached to the public network of Multus.",
     remedy: "Annotate its Pod. If the Pod network leads there, accept the hazard.",
     find: detachedOperator,
+  },
+  NetworkLeftInCeph: {
+    ...ofCluster,
+    level: "warning",
+    needs: "cluster",
+    meaning:
+      "The mons have a `public_network` or `cluster_network` that the spec does not ask for.",
+    remedy:
+      "[Remove the option, or add it to the spec](../hazards.md#a-network-that-stays-in-ceph).",
+    find: networksInMons,
   },
   ComponentMisspelled: {
     ...ofCluster,
@@ -112,6 +124,14 @@ function readBalancer(cluster: KubeObject, { operator }: HazardFacts): HazardFin
     const field = `mgr.modules[${index}].settings.balancerMode`;
     return [{ field: `spec.${field}`, message: `${field} is ${mode}: ${effect}; use upmap` }];
   });
+}
+
+function networksInMons(cluster: KubeObject, { settings = [] }: HazardFacts): HazardFinding[] {
+  return leftNetworks(clusterSpecOf(cluster), settings).map((setting) => ({
+    field: "spec.network.addressRanges",
+    cause: setting.name,
+    message: sayHelp([helpWithLeftNetwork(setting)]),
+  }));
 }
 
 const networksAnnotation = "k8s.v1.cni.cncf.io/networks";

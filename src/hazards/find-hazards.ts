@@ -6,6 +6,7 @@ import { clusterRules } from "./cluster-rules.ts";
 import { deviceRules } from "./device-rules.ts";
 import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
 import { minSizeRules } from "./min-size-rules.ts";
+import { nodeRules } from "./node-rules.ts";
 import { overrideRules } from "./override-rules.ts";
 import { poolRules } from "./pool-rules.ts";
 import { resourceRules } from "./resource-rules.ts";
@@ -21,6 +22,7 @@ export const hazardRules = {
   ...stretchRules,
   ...deviceRules,
   ...resourceRules,
+  ...nodeRules,
   ...spaceRules,
   ...poolRules,
   ...minSizeRules,

@@ -1,8 +1,11 @@
 import type { CephCluster, CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpaceFacts } from "../capacity/observe.ts";
 import type { CephVersion } from "../ceph/ceph-version.ts";
+import type { ConfigSetting } from "../ceph/commands/config.ts";
 import type { CrushMap } from "../ceph/commands/crush.ts";
+import type { OsdMap, OsdUse } from "../ceph/commands/osd.ts";
 import type { KubeObject, Pod } from "../kube/index.ts";
+import type { DaemonPlaces } from "./daemon-places.ts";
 
 /** The operator that runs a cluster. */
 export type Operator = "jackdaw" | "rook";
@@ -17,6 +20,11 @@ export interface HazardFacts {
   /** The values of the nodes' label `kubernetes.io/arch`. */
   readonly architectures?: readonly string[] | undefined;
   readonly crush?: CrushMap | undefined;
+  readonly osdMap?: OsdMap | undefined;
+  readonly use?: readonly OsdUse[] | undefined;
+  /** The mons' configuration; at least what `judgedSettings` keeps of it. */
+  readonly settings?: readonly ConfigSetting[] | undefined;
+  readonly places?: DaemonPlaces | undefined;
   readonly space?: SpaceFacts | undefined;
   /** The other objects of the cluster. */
   readonly children?: readonly KubeObject[] | undefined;

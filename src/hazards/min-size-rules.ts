@@ -1,15 +1,9 @@
-import type { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
-import {
-  type CephFilesystem,
-  dataPoolsOf,
-  metadataPoolOf,
-} from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { sizeOf } from "../api/shared/pool-spec.ts";
 import { isErasureCoded, lacksSite } from "../ceph/commands/pool.ts";
 import type { KubeObject } from "../kube/index.ts";
 import { plural, sayObjects } from "../text.ts";
 import type { HazardFacts, HazardFinding, HazardRules } from "./hazard.ts";
-import { kindsWithPools, poolsOf } from "./pool-rules.ts";
+import { kindsWithPools, pathOfPool, poolsOf } from "./pool-rules.ts";
 
 /** The hazard of pools that take writes without any redundancy. */
 export const minSizeRules = {
@@ -63,19 +57,4 @@ function asksForLow(object: KubeObject, pool: string): boolean {
   return lowInSpec(object).some(
     ({ field }) => field === `${pathOfPool(object, pool)}.parameters.min_size`,
   );
-}
-
-/** Where an object describes the pool that has this name in Ceph; undefined if it does not. */
-function pathOfPool(object: KubeObject, pool: string): string | undefined {
-  const { name } = object.metadata;
-  if (object.kind === "CephBlockPool")
-    return pool === ((object as CephBlockPool).spec.name || name) ? "spec" : undefined;
-  if (object.kind === "CephFilesystem") {
-    const filesystem = object as CephFilesystem;
-    if (pool === metadataPoolOf(filesystem)) return "spec.metadataPool";
-    const index = dataPoolsOf(filesystem).indexOf(pool);
-    return index < 0 ? undefined : `spec.dataPools[${index}]`;
-  }
-  if (pool === `${name}.rgw.buckets.data`) return "spec.dataPool";
-  return pool === ".rgw.root" || pool.startsWith(`${name}.rgw.`) ? "spec.metadataPool" : undefined;
 }

@@ -1,3 +1,9 @@
+import type { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
+import {
+  type CephFilesystem,
+  dataPoolsOf,
+  metadataPoolOf,
+} from "../api/ceph-filesystem/ceph-filesystem.ts";
 import { hybridOf, type PoolSpec, sizeOf } from "../api/shared/pool-spec.ts";
 import type { CrushMap } from "../ceph/commands/crush.ts";
 import { walkerOf } from "../ceph/commands/crush-map.ts";
@@ -55,6 +61,21 @@ export function poolsOf({ kind, spec = {} }: WithPools): { path: string; pool: P
     { path: "spec.dataPool", pool: spec.dataPool ?? {} },
     ...(spec.dataPools ?? []).map((pool, index) => ({ path: `spec.dataPools[${index}]`, pool })),
   ];
+}
+
+/** Where an object describes the pool that has this name in Ceph; undefined if it does not. */
+export function pathOfPool(object: KubeObject, pool: string): string | undefined {
+  const { name } = object.metadata;
+  if (object.kind === "CephBlockPool")
+    return pool === ((object as CephBlockPool).spec.name || name) ? "spec" : undefined;
+  if (object.kind === "CephFilesystem") {
+    const filesystem = object as CephFilesystem;
+    if (pool === metadataPoolOf(filesystem)) return "spec.metadataPool";
+    const index = dataPoolsOf(filesystem).indexOf(pool);
+    return index < 0 ? undefined : `spec.dataPools[${index}]`;
+  }
+  if (pool === `${name}.rgw.buckets.data`) return "spec.dataPool";
+  return pool === ".rgw.root" || pool.startsWith(`${name}.rgw.`) ? "spec.metadataPool" : undefined;
 }
 
 function multiStepRules(object: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {

@@ -1,8 +1,14 @@
+import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../api/ceph-cluster/defaults.ts";
+import { weightingOf } from "../api/ceph-cluster/osd-settings.ts";
 import { layOutForLosses } from "../capacity/layout.ts";
 import { lossModel, mayFillAnother } from "../capacity/loss.ts";
 import type { SpaceFacts } from "../capacity/observe.ts";
+import { isUnderweight, weightBySize } from "../capacity/weights.ts";
 import { onceFor } from "../daemons/lookups.ts";
-import type { HazardFinding, HazardRules } from "./hazard.ts";
+import type { KubeObject } from "../kube/index.ts";
+import { sayObjects } from "../text.ts";
+import { clusterSpecOf, type HazardFacts, type HazardFinding, type HazardRules } from "./hazard.ts";
 
 /** The hazards that come from the data on a cluster's disks. */
 export const spaceRules = {
@@ -16,6 +22,16 @@ export const spaceRules = {
     remedy:
       "See the figures with [`jackdaw capacity`](../capacity.md). Add a disk beside the OSD that would fill, or [get space back](../get-space-back.md).",
     find: (_cluster, { space }) => (space === undefined ? [] : lossThatFills(space)),
+  },
+  WeightBelowSize: {
+    kinds: ["CephCluster"],
+    under: "both",
+    level: "warning",
+    needs: "cluster",
+    meaning:
+      "The CRUSH weight of an OSD is far below the size of its disk, as after a replacement by a larger disk. Ceph fills OSDs by their weights.",
+    remedy: "Set `storage.allowOsdCrushWeightUpdate` to true. Ceph then moves data.",
+    find: lowWeights,
   },
 } as const satisfies HazardRules;
 
@@ -33,4 +49,33 @@ const lossThatFills = onceFor((space: SpaceFacts): HazardFinding[] => {
   const message =
     "if one disk fails, its data may not fit on the OSDs that must take it, and Ceph cannot restore all copies; see which with jackdaw capacity, and add a disk there or get space back (docs/get-space-back.md)";
   return [{ field: "spec.storage", message }];
+});
+
+function lowWeights(cluster: KubeObject, { use = [] }: HazardFacts): HazardFinding[] {
+  const spec = clusterSpecOf(cluster);
+  if (spec.storage?.allowOsdCrushWeightUpdate === true) return [];
+  // Ceph stores a weight in steps of 1/65536
+  const isAsked = (weight: number) =>
+    weightsIn(spec).some((asked) => Math.abs(asked - weight) < 0.0001);
+  const [first, ...others] = use
+    .filter((osd) => isUnderweight(osd) && !isAsked(osd.crush_weight))
+    .sort((a, b) => a.id - b.id);
+  if (first === undefined) return [];
+  const also =
+    others.length === 0 ? "" : ` (likewise ${sayObjects(others.map(({ id }) => `osd.${id}`))})`;
+  const message = `osd.${first.id} has the CRUSH weight ${first.crush_weight.toFixed(4)} for ${weightBySize(first).toFixed(4)} TiB${also}, so Ceph treats it as a smaller disk; set storage.allowOsdCrushWeightUpdate to true, which moves data`;
+  return [{ field: "spec.storage.allowOsdCrushWeightUpdate", message }];
+}
+
+/** The weights that the spec gives to any of its new OSDs. */
+const weightsIn = onceFor((spec: CephClusterSpec): number[] => {
+  const { storage, cephConfig } = withDefaults(spec);
+  const ofDisks = [storage, ...storage.nodes]
+    .flatMap((place) => [place, ...place.devices])
+    .map(({ config }) => weightingOf([config]));
+  const weights = [
+    ...[...ofDisks, ...storage.deviceSets].map(({ initialWeight }) => initialWeight),
+    ...Object.values(cephConfig).map((options) => options["osd_crush_initial_weight"]),
+  ];
+  return weights.filter((weight) => weight !== undefined).map(Number);
 });

@@ -4,6 +4,7 @@ import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { CephConnector } from "../../src/ceph/ceph.ts";
 import { decide, type Status } from "../../src/cli/shared/diagnosis/decide.ts";
 import { observe } from "../../src/cli/shared/diagnosis/observe.ts";
+import { acceptAnnotation } from "../../src/hazards/find-hazards.ts";
 import { createTestWorld, type TestWorld } from "../support/test-world.ts";
 
 const namespace = "rook-ceph";
@@ -13,6 +14,13 @@ export async function healthWorld(): Promise<TestWorld> {
     devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
     spec: { mon: { count: 1 } },
   });
+  // the real Ceph has one mon, too
+  const annotations = { [acceptAnnotation]: "DependsOnOneNode" };
+  await world.kube.mergePatch(
+    CephCluster,
+    { namespace, name: namespace },
+    { metadata: { annotations } },
+  );
   await world.settle();
   return world;
 }

@@ -15,6 +15,7 @@ import {
   tapKube,
 } from "../../src/crashtest/index.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
+import { acceptAnnotation } from "../../src/hazards/find-hazards.ts";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { CustomResourceDefinition, Namespace, Node } from "../../src/kube/kinds.ts";
 import type { IpFamily } from "../../src/kube/objects/ip-family.ts";
@@ -119,7 +120,8 @@ export function clusterOf(spec: CephClusterSpec = {}): CephCluster {
   return {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephCluster",
-    metadata: clusterKey,
+    // only a periodic pass notices that a pool has changed in Ceph, and most plans have none
+    metadata: { ...clusterKey, annotations: { [acceptAnnotation]: "DependsOnOneNode" } },
     spec: {
       cephVersion: { image: "quay.io/ceph/ceph:v20.2.4" },
       dataDirHostPath: "/var/lib/rook",

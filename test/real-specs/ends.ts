@@ -98,3 +98,9 @@ export const dropped: Readonly<Record<string, string>> = {
   "CephFilesystem dataPools[].replicated.minSize": "035",
   "CephFilesystem metadataPool.replicated.minSize": "035",
 };
+
+/** The hazards in Ceph's maps and options, with the specs that have them. */
+export const hazardsInCeph: Readonly<Record<string, string>> = {
+  // a single mon
+  "DependsOnOneNode=mons": "071",
+};

@@ -2,7 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import type { KubeObject } from "../../src/kube/object.ts";
 import type { TestWorld } from "../support/test-world.ts";
-import { dropped, ends, withoutEffect } from "./ends.ts";
+import { dropped, ends, hazardsInCeph, withoutEffect } from "./ends.ts";
 import { applied, emptyWorldFor, notReady, numbers, type SpecWorld } from "./spec-world.ts";
 
 /** The fields that the operator reports as without effect: `CephCluster csi`. */
@@ -14,6 +14,13 @@ function reportedIn(world: TestWorld): string[] {
       .flatMap(({ message }) => message.replace(/^[^:]*: /, "").split(", "))
       .map((field) => `${kind.kind} ${field}`),
   );
+  return [...new Set(said)].sort();
+}
+
+/** The hazards in Ceph's maps and options of which the operator has warned at any time. */
+function hazardsIn(world: TestWorld): string[] {
+  const code = /\[((?:DependsOnOneNode|NetworkLeftInCeph)=\w+)\]$/;
+  const said = world.events().flatMap(({ message }) => code.exec(message)?.[1] ?? []);
   return [...new Set(said)].sort();
 }
 
@@ -64,7 +71,7 @@ function fieldsFor(number: string, table: Readonly<Record<string, string>>): str
 describe("a real spec", () => {
   test("has an end in the table, each of them", () => {
     expect(Object.keys(ends).sort()).toEqual(numbers);
-    const listed = [withoutEffect, dropped].flatMap((table) =>
+    const listed = [withoutEffect, dropped, hazardsInCeph].flatMap((table) =>
       Object.values(table).flatMap((specs) => specs.split(" ")),
     );
     expect(listed.filter((number) => !numbers.includes(number))).toEqual([]);
@@ -77,10 +84,12 @@ describe("a real spec", () => {
       notReady: await notReady(end),
       withoutEffect: reportedIn(end.world),
       dropped: await droppedOf(end),
+      hazardsInCeph: hazardsIn(end.world),
     }).toEqual({
       notReady: ends[number],
       withoutEffect: fieldsFor(number, withoutEffect),
       dropped: fieldsFor(number, dropped),
+      hazardsInCeph: fieldsFor(number, hazardsInCeph),
     });
   });
 });

@@ -9,7 +9,10 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
+import { configSet } from "../../ceph/commands/config.ts";
+import { reweightOsd } from "../../ceph/commands/crush.ts";
 import { osdDump } from "../../ceph/commands/osd.ts";
 import { setPool } from "../../ceph/commands/pool.ts";
 import { acceptAnnotation, type HazardCode, hazardRules } from "../../hazards/find-hazards.ts";
@@ -34,6 +37,8 @@ interface Sample {
   readonly zones?: readonly string[];
   /** The part of each OSD that has data. */
   readonly used?: number;
+  /** Changes Ceph without a spec. */
+  readonly inCeph?: (ceph: Ceph) => Promise<void>;
   readonly object?: readonly [Kind, KubeObject];
 }
 
@@ -110,6 +115,24 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     used: 0.5,
     ...pool({ failureDomain: "host", replicated: { size: 3 } }),
   },
+  WeightBelowSize: {
+    start: { devices: { node1: ["sdb", "sdc"] } },
+    used: 0.3,
+    inCeph: (ceph) => reweightOsd(ceph, 0, 0.002),
+    ...pool({ replicated: { size: 2 } }),
+  },
+  DependsOnOneNode: {
+    start: {
+      nodes: 3,
+      devices: { node1: ["sdb", "sdc"], node2: ["sdb"], node3: ["sdb"] },
+      spec: { mon: { count: 3 } },
+    },
+    ...pool({ replicated: { size: 3 } }),
+  },
+  NetworkLeftInCeph: {
+    inCeph: (ceph) => configSet(ceph, "global", "cluster_network", "203.0.113.0/24"),
+    ...pool({ replicated: { size: 1, requireSafeReplicaSize: false } }),
+  },
   KernelsLackRule: pool({
     erasureCoded: {
       dataChunks: 4,
@@ -133,7 +156,7 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
 
 /** A cluster with the sample, and what the operator and each command say about it. */
 async function sceneOf(code: HazardCode) {
-  const { start, change, override, object, zones = [], used = 0 } = samples[code];
+  const { start, change, override, object, inCeph, zones = [], used = 0 } = samples[code];
   const operator = hazardRules[code].under === "rook" ? "rook" : "jackdaw";
   const world = await createTestWorld({
     nodes: 1,
@@ -152,6 +175,7 @@ async function sceneOf(code: HazardCode) {
   if (change) await kube.mergePatch(CephCluster, keyOf(namespace), { spec: change });
   if (override) await kube.mergePatch(ConfigMap, overrideKey, { data: { config: override } });
   if (object) await kube.create(...object);
+  await inCeph?.(connector.admin());
   for (const osd of connector.state()?.osds.values() ?? []) osd.used = used;
 
   const inFiles = async () => {

@@ -29,8 +29,8 @@ async function questionsOfPass(world: TestWorld): Promise<string[]> {
 }
 
 test.each([
-  [0.05, []],
-  [0.3, ["osd df", "osd metadata"]],
+  [0.05, ["osd crush dump"]],
+  [0.3, ["osd crush dump", "osd df", "osd metadata"]],
   [0.5, ["df", "osd crush dump", "osd df", "osd metadata"]],
 ])("with disks that are %d full, a pass asks %j", async (ratio, questions) => {
   const world = await pairs();
@@ -39,9 +39,11 @@ test.each([
   expect(await questionsOfPass(world)).toEqual(questions);
 });
 
-test("a pass asks nothing about space once the hazard is accepted", async () => {
+test("a pass asks nothing about space once the hazards are accepted", async () => {
   const world = await pairs();
-  const annotations = { [acceptAnnotation]: "DiskLossFillsAnother" };
+  const annotations = {
+    [acceptAnnotation]: "DiskLossFillsAnother,WeightBelowSize,DependsOnOneNode",
+  };
   await world.kube.mergePatch(CephCluster, key, { metadata: { annotations } });
   await world.settle();
   fill(world, () => 0.5);

@@ -1,21 +1,31 @@
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { mayFillAnother } from "../../capacity/loss.ts";
+import { fragilePools } from "../../capacity/node-loss.ts";
 import { isWorthEstimating, observeSpace } from "../../capacity/observe.ts";
 import type { CephVersion } from "../../ceph/ceph-version.ts";
+import { crushDump } from "../../ceph/commands/crush.ts";
 import { type OsdMap, osdMetadata, osdUse } from "../../ceph/commands/osd.ts";
 import { withTimeout } from "../../ceph/limits.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { classesOf } from "../../csi/observe/drivers.ts";
+import { daemonPlaces } from "../../hazards/daemon-places.ts";
 import { acceptedBy, findHazards, type Hazard } from "../../hazards/find-hazards.ts";
 import type { HazardFacts } from "../../hazards/hazard.ts";
+import { hasNodesToSpare } from "../../hazards/node-rules.ts";
 import { spaceRules } from "../../hazards/space-rules.ts";
+import type { Kind, KubeObject } from "../../kube/index.ts";
 import {
   architecturesOf,
   operatorPodsFor,
   overrideHazards,
 } from "../../reconcile/cluster/cluster-hazards.ts";
 import { hazardResult } from "../../reconcile/pass/hazard-result.ts";
+import { doneFor, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "./pass/act.ts";
 import type { StepResult } from "./pass/outcome.ts";
 import type { ClusterEvent } from "./pass/reasons.ts";
@@ -48,6 +58,53 @@ export async function checkHazards(
 }
 
 /**
+ * Reports what depends on one node, and networks that only the mons have. It changes nothing, and
+ * asks Ceph at most for the CRUSH map.
+ */
+export async function checkCephHazards(
+  world: World,
+  act: Act,
+  { osdMap, settings }: Pick<HazardFacts, "osdMap" | "settings">,
+): Promise<StepResult<Pick<HazardFacts, "crush">>> {
+  const { cluster } = world;
+  const places = daemonPlaces(world);
+  const isAccepted = acceptedBy(cluster).includes("DependsOnOneNode");
+  const judgesPools = osdMap !== undefined && hasNodesToSpare(places) && !isAccepted;
+  const crush = judgesPools ? await orUndefined(crushDump(act.ceph)) : undefined;
+  const hasFragile = crush && osdMap && fragilePools({ crush, osdMap }, places.osds).length > 0;
+  const children = hasFragile ? await objectsWithPools(world, act) : undefined;
+  const facts = {
+    operator: "jackdaw",
+    cluster,
+    places,
+    settings,
+    osdMap,
+    crush,
+    children,
+  } as const;
+  const hazards = findHazards(cluster, facts).filter(
+    ({ code }) => code === "DependsOnOneNode" || code === "NetworkLeftInCeph",
+  );
+  const isUnanswered = judgesPools && crush === undefined;
+  return {
+    ...hazardResult(hazards),
+    found: { crush },
+    ...(isUnanswered && { outcome: doneFor(recheck.repair) }),
+  };
+}
+
+async function objectsWithPools(
+  { context: { namespace } }: World,
+  { kube }: Act,
+): Promise<KubeObject[]> {
+  const kinds: readonly Kind[] = [CephBlockPool, CephFilesystem, CephObjectStore, CephObjectZone];
+  const lists = await Promise.all(
+    kinds.map((kind) => unlessKubeError(kube.list(kind, { namespace }), "notFound")),
+  );
+  return lists.flatMap((list) => list ?? []);
+}
+
+/**
  * In a larger cluster, the list of the OSDs' use is too long to ask for it in every pass, and the
  * data of a disk spreads widely. The commands still look.
  */
@@ -70,12 +127,12 @@ function mayHaveSpaceHazard({ cluster, ceph }: World, { osds }: OsdMap): boolean
 
 /**
  * Reports the hazards that come from the data on the disks. It changes nothing. It asks Ceph at
- * most two questions, unless the answers show that a disk might fill. `osdMap` is that of this pass.
+ * most two questions, unless the answers show that a disk might fill. The maps are of this pass.
  */
 export async function checkSpace(
   world: World,
   act: Act,
-  osdMap: OsdMap | undefined,
+  { osdMap, crush }: Pick<HazardFacts, "osdMap" | "crush">,
 ): Promise<StepResult<never>> {
   if (osdMap === undefined || !mayHaveSpaceHazard(world, osdMap)) return hazardResult([]);
   const { cluster } = world;
@@ -83,10 +140,11 @@ export async function checkSpace(
   const use = await orUndefined(osdUse(ceph));
   const metadata = use && (await orUndefined(osdMetadata(ceph)));
   if (use === undefined || metadata === undefined) return hazardResult([]);
-  const known = { osdMap, use, metadata, status: world.ceph?.status };
-  if (!mayFillAnother(known)) return hazardResult([]);
-  const space = await orUndefined(observeSpace(ceph, known));
-  const hazards = findHazards(cluster, { operator: "jackdaw", cluster, space });
+  const known = { osdMap, crush, use, metadata, status: world.ceph?.status };
+  const needsEstimate =
+    mayFillAnother(known) && !acceptedBy(cluster).includes("DiskLossFillsAnother");
+  const space = needsEstimate ? await orUndefined(observeSpace(ceph, known)) : undefined;
+  const hazards = findHazards(cluster, { operator: "jackdaw", cluster, use, space });
   return hazardResult(hazards.filter(({ code }) => code in spaceRules));
 }
 

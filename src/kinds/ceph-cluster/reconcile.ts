@@ -4,7 +4,7 @@ import { isDone, type StepResult, stepsOf } from "../../reconcile/pass/steps.ts"
 import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
-import { checkHazards, checkSpace } from "./check-hazards.ts";
+import { checkCephHazards, checkHazards, checkSpace } from "./check-hazards.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
 import { fenceDeadNodes, keepFences, removeOldTaints } from "./dead-nodes/step.ts";
@@ -137,7 +137,9 @@ export async function reconcileCluster(
     hasUsers: isDone(csi, peer),
   };
   await run("ciphers", (world) => ensureCiphers(world, act, cipherInputs));
-  await run("space", (world) => checkSpace(world, act, osds.found?.dump));
+  const inCeph = { osdMap: osds.found?.dump, settings: config.found?.settings };
+  const hazards = await run("hazards in ceph", (world) => checkCephHazards(world, act, inCeph));
+  await run("space", (world) => checkSpace(world, act, { ...inCeph, ...hazards.found }));
   await run("health", (world) => checkClusterHealth(world, act));
 
   const cephx = { ...generations.found, ...csi.found, ...peer.found };

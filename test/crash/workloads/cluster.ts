@@ -1,3 +1,4 @@
+import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import {
   ConfigMap,
   Deployment,
@@ -39,6 +40,23 @@ function setImage(deployment: Deployment): Deployment {
 export const clusterWorkloads: readonly Workload[] = [
   create("create-1-mon", { mon: { count: 1 }, mgr: { count: 1 } }, { nodes: 1 }),
   create("create-3-mons", {}),
+  {
+    name: "warn-of-one-node",
+    from: smallCluster({ cephConfig: { global: { osd_pool_default_size: "1" } } }),
+    act: (world) => {
+      const cluster = world.user.get(CephCluster, clusterKey);
+      if (cluster === undefined) throw new Error("there is no CephCluster");
+      world.user.change(CephCluster, cluster, ({ metadata, spec, ...rest }) => ({
+        ...rest,
+        metadata: { ...metadata, annotations: {} },
+        spec: { ...spec, cephConfig: {} },
+      }));
+    },
+    wants: (world) => {
+      const message = world.user.get(CephCluster, clusterKey)?.status?.message ?? "";
+      return /=mons\].*=size\].*=options\]/.test(message) ? undefined : `it says: ${message}`;
+    },
+  },
   create("create-5-mons", { mon: { count: 5 } }, { nodes: 5 }),
   create(
     "create-with-a-disk-that-is-not-empty",

@@ -96,12 +96,12 @@ export const osdFormCases: readonly WhyNotCase[] = [
     cause: "the data of a replaced OSD has nowhere to go",
     reason: "RemovingOSDs",
     message:
-      "Replacing <osd>: <count> PGs are left to move; no data is moving now; if the other OSDs cannot take all copies, add a disk first",
+      "Replacing <osd>: <count> PGs are left to move; no data is moving now; if the other OSDs cannot take all copies of pool <pool>, add a disk first",
     spec: fewDaemons,
     plant: (world) => {
       annotate(world, { "osd.rook.io/replace": "yes-really-replace-osd-1" });
       return () => annotate(world, {});
     },
-    values: { osd: "osd.1", count: "1" },
+    values: { osd: "osd.1", count: "1", pool: ".mgr" },
   },
 ];

@@ -120,6 +120,8 @@ function explainLimit(limit: Limit): string {
           `The limit is the number of PGs: with only ${limit.fewPgs}, ${sayOsd(limit)} fills before the others. The autoscaler adds none; see docs/capacity.md.`,
         );
       return `The limit is ${sayOsd(limit)}, which fills before the others.`;
+    case "weight":
+      return `The limit is the CRUSH weight of ${sayOsd(limit)}, which is far below its size. Set storage.allowOsdCrushWeightUpdate to raise it.`;
     case "disks":
       return "The limit is the size of the disks, which fill evenly.";
     case "tooFewOsds":

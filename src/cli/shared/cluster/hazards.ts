@@ -7,12 +7,15 @@ import type { CephConnector } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { type CephVersion, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { clusterStatus } from "../../../ceph/commands/cluster.ts";
+import { configDump } from "../../../ceph/commands/config.ts";
 import { crushDump } from "../../../ceph/commands/crush.ts";
 import { withTimeout } from "../../../ceph/limits.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { classesOf } from "../../../csi/observe/drivers.ts";
-import { names } from "../../../daemons/names.ts";
+import { apps, names } from "../../../daemons/names.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import { acceptanceOf } from "../../../hazards/acceptance.ts";
+import { type DaemonPlaces, daemonPlaces } from "../../../hazards/daemon-places.ts";
 import {
   findWithHidden,
   type HazardCode,
@@ -20,15 +23,17 @@ import {
   sayHazard,
 } from "../../../hazards/find-hazards.ts";
 import type { HazardFacts, Operator } from "../../../hazards/hazard.ts";
+import { judgedSettings } from "../../../hazards/left-settings.ts";
 import { versionOfTag } from "../../../hazards/version-rules.ts";
 import { operatorKinds } from "../../../kinds/index.ts";
 import {
   ConfigMap,
+  Deployment,
   isKubeError,
   type KubeObject,
-  type KubeReader,
   type MissingRight,
   type Node,
+  Pod,
   type Stored,
   type StoredReader,
 } from "../../../kube/index.ts";
@@ -52,7 +57,10 @@ export interface ObjectHazard extends Finding {
 
 /** What a command has seen of one cluster. */
 export interface HazardScene
-  extends Pick<HazardFacts, "operator" | "crush" | "space" | "operatorPods"> {
+  extends Pick<
+    HazardFacts,
+    "operator" | "crush" | "space" | "operatorPods" | "settings" | "places"
+  > {
   readonly cluster: Stored<CephCluster>;
   /** Objects of the operator's kinds. Those of other namespaces are left out. */
   readonly objects: readonly KubeObject[];
@@ -75,6 +83,10 @@ function hazardsWithHidden(scene: HazardScene): ObjectHazard[] {
     cluster,
     crush,
     space,
+    osdMap: space?.osdMap,
+    use: space?.use,
+    settings: scene.settings,
+    places: scene.places,
     operatorPods,
     cephVersion: versionOf(cluster),
     architectures: architecturesOf(nodes),
@@ -118,13 +130,13 @@ function versionOf(cluster: CephCluster): CephVersion | undefined {
 
 interface Sources {
   readonly kube: StoredReader;
-  /** For the operator's Pods, if `kube` is a copy without them. */
-  readonly live?: KubeReader | undefined;
+  /** For Pods, if `kube` is a copy without them. */
+  readonly live?: StoredReader | undefined;
   /** Without it, Ceph is not asked. */
   readonly connector?: CephConnector | undefined;
   readonly operator: Operator;
   readonly operatorNamespace: string;
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
 }
 
 /** The hazards of one cluster. */
@@ -154,11 +166,12 @@ export async function observeHazards(
   const { namespace } = cluster.metadata;
   const judged = new Set<string>(Object.values(hazardRules).flatMap(({ kinds }) => kinds));
   const kinds = operatorKinds.map(({ kind }) => kind).filter(({ kind }) => judged.has(kind));
-  const [lists, classes, override, operatorPods] = await Promise.all([
+  const [lists, classes, override, operatorPods, places] = await Promise.all([
     Promise.all(kinds.map((kind) => unlessKubeError(kube.list(kind, { namespace }), "notFound"))),
     kube.list(StorageClass),
     kube.get(ConfigMap, { namespace, name: names.override }),
     operatorPodsFor(sources.live ?? kube, cluster, operatorNamespace),
+    unlessKubeError(observePlaces(sources, namespace), "forbidden"),
   ]);
   const objects = lists.flatMap((list) => list ?? []);
   const withPools: readonly string[] = hazardRules.PoolSpansHardDisks.kinds;
@@ -167,7 +180,7 @@ export async function observeHazards(
   const needsCrush = !isExternal(cluster) && (hasPools || hasSites);
   const { refused, ...disks } = needsCrush ? await askForDisks(sources, namespace) : {};
   const scene = { operator, cluster, objects, classes, override, nodes, operatorPods, ...disks };
-  const all = hazardsWithHidden(scene);
+  const all = hazardsWithHidden({ ...scene, places });
   const found = {
     namespace,
     hazards: all.filter(({ isHidden }) => !isHidden),
@@ -178,11 +191,23 @@ export async function observeHazards(
   return { ...found, silent: disks.crush === undefined ? "mons" : "mgr" };
 }
 
+async function observePlaces(
+  { kube, live = kube, nodes }: Sources,
+  namespace: string,
+): Promise<DaemonPlaces> {
+  const ofDaemons = { key: "app", operator: "In", values: [apps.mon, apps.osd] } as const;
+  const selection = { namespace, labels: { rook_cluster: namespace }, expressions: [ofDaemons] };
+  const deployments = await kube.list(Deployment, selection);
+  const areBound = deployments.every((each) => boundTo(each) !== undefined);
+  const pods = areBound ? [] : await live.list(Pod, selection);
+  return daemonPlaces({ deployments, pods, nodes });
+}
+
 /** A fact is absent if Ceph does not answer, or if the user may not ask it. */
 async function askForDisks(
   { kube, connector }: Sources,
   namespace: string,
-): Promise<Pick<HazardFacts, "crush" | "space"> & Pick<ObservedHazards, "refused">> {
+): Promise<Pick<HazardFacts, "crush" | "space" | "settings"> & Pick<ObservedHazards, "refused">> {
   if (connector === undefined) return {};
   const mons = await monsIn(kube, namespace);
   try {
@@ -191,8 +216,9 @@ async function askForDisks(
     const ceph = withTimeout(connection, 5000);
     const crush = await crushDump(ceph);
     const status = await orUndefined(clusterStatus(ceph));
-    if (status?.mgrmap.available !== true) return { crush };
-    return { crush, space: await orUndefined(observeSpace(ceph, { crush, status })) };
+    const settings = await orUndefined(configDump(ceph).then(judgedSettings));
+    if (status?.mgrmap.available !== true) return { crush, settings };
+    return { crush, settings, space: await orUndefined(observeSpace(ceph, { crush, status })) };
   } catch (error) {
     const refused = missingRightForCeph(error, namespace);
     if (refused !== undefined) return { refused };

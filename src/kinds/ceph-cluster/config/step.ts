@@ -3,6 +3,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../../ceph/commands/cluster.ts";
 import {
+  type ConfigSetting,
   configDump,
   configRemove,
   configSet,
@@ -28,6 +29,12 @@ import { keptOptions, leftOver, toEmpty } from "./leftovers.ts";
 import { secretOptions } from "./secret-options.ts";
 import { type WantedOption, wantedOptions } from "./wanted-options.ts";
 
+interface ConfigFindings {
+  readonly isSetForOsds: boolean;
+  /** The mons' configuration before this step changed it. */
+  readonly settings: readonly ConfigSetting[];
+}
+
 /**
  * Ensures the mons' configuration and the muted health warnings. Settings in the spec override
  * those that a cluster in Kubernetes needs.
@@ -36,7 +43,7 @@ export async function ensureConfig(
   world: World,
   act: Act,
   { versions }: { readonly versions: Versions | undefined },
-): Promise<StepResult<{ readonly isSetForOsds: boolean }>> {
+): Promise<StepResult<ConfigFindings>> {
   if (world.ceph === undefined) return { outcome: notYet };
   const { status } = world.ceph;
   const current = await configDump(act.ceph);
@@ -80,7 +87,7 @@ export async function ensureConfig(
   );
   await mute(status, world.context, act.ceph);
   const problems = [...fromSecrets.missing, ...refused];
-  const found = { isSetForOsds: !problems.some(concernsOsds) };
+  const found = { isSetForOsds: !problems.some(concernsOsds), settings: current };
   if (problems.length > 0)
     return { outcome: blocked("ConfiguringCeph", explainConfig(problems)), found };
   return {

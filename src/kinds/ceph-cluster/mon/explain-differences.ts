@@ -1,6 +1,10 @@
+import {
+  monConfirmation,
+  replaceMonAnnotation,
+  sayMonRequest,
+} from "../../../daemons/mon-request.ts";
 import { monIpAnnotation } from "../../../daemons/names.ts";
 import { sayObjects } from "../../../text.ts";
-import { monConfirmation, replaceMonAnnotation, sayMonRequest } from "../pass/mon-request.ts";
 import { names } from "../pass/names.ts";
 import type { DifferingMon } from "./differences.ts";
 import { nameMon } from "./explain.ts";

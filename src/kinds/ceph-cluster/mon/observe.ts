@@ -10,12 +10,12 @@ import {
   knownMons,
 } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { monConfirmation, replaceMonAnnotation } from "../../../daemons/mon-request.ts";
 import { mayStartSince } from "../../../daemons/pod/may-start-since.ts";
 import { boundTo, hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
-import { monConfirmation, replaceMonAnnotation } from "../pass/mon-request.ts";
 import { apps } from "../pass/names.ts";
 import {
   type MonNetwork,

@@ -88,7 +88,7 @@ describe("an encrypted OSD", () => {
     const restore = () =>
       world.kube.create(Secret, { apiVersion: "v1", kind: "Secret", metadata: key, data });
     expect(await restartedBy(world, restore)).toEqual([0]);
-    expect(await readiness(world)).not.toContain("warning");
+    expect(await readiness(world)).not.toMatch(/warning: .*osd\.\d/);
   });
 
   test("whose Secret is lost keeps its Pod, which has the decrypted device, also while it is down", async () => {
@@ -132,7 +132,7 @@ describe("an encrypted OSD", () => {
 
     await write(data["dmcrypt-key"] ?? "");
     expect(await restartedBy(world, () => rotate(world, "later"))).toEqual([0]);
-    expect(await readiness(world)).not.toContain("warning");
+    expect(await readiness(world)).not.toMatch(/warning: .*osd\.\d/);
   });
 
   test("that has started since its rotation failed is updated", async () => {
@@ -164,7 +164,7 @@ describe("an encrypted OSD", () => {
     };
     await patchSpec(world, { security: { kms }, storage: withSet({ encrypted: true }) });
     expect(await readiness(world)).toMatch(isReady);
-    expect(await readiness(world)).not.toContain("warning");
+    expect(await readiness(world)).not.toMatch(/warning: .*osd\.\d/);
 
     await world.kube.delete(Secret, token);
     expect(await restartedBy(world, update(world))).toEqual([]);

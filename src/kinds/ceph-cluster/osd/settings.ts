@@ -1,3 +1,4 @@
+import { weightBySize } from "../../../capacity/weights.ts";
 import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/commands/crush.ts";
 import {
   type OsdMap,
@@ -180,15 +181,14 @@ export async function ensurePrimaryAffinities(
   }
 }
 
-const kibInTib = 2 ** 30;
-
 /**
  * Raises the CRUSH weight of OSDs whose disks have grown by more than 1 %. A weight is never
  * lowered, and 0 stays: that is how users drain an OSD.
  */
 export async function ensureCrushWeights({ unmanaged }: World, { ceph }: Act): Promise<void> {
-  for (const { id, crush_weight: weight, kb } of await osdUse(ceph)) {
-    const size = kb / kibInTib;
+  for (const osd of await osdUse(ceph)) {
+    const { id, crush_weight: weight } = osd;
+    const size = weightBySize(osd);
     if (weight > 0 && size > weight * 1.01 && !unmanaged.has(`osd.${id}`))
       await reweightOsd(ceph, id, size);
   }

@@ -31,7 +31,6 @@ export const names = {
 /** Values of the label `app`. */
 export const apps = {
   ...sharedApps,
-  osd: "rook-ceph-osd",
   osdKey: "rook-ceph-osd-key",
   osdKeyRotation: "rook-ceph-osd-key-rotation",
   osdWipe: "rook-ceph-osd-wipe",

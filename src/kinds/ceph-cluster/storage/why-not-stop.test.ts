@@ -33,7 +33,7 @@ describe("why an OSD must not stop", () => {
     [
       "offers what can work for a pool with one copy",
       { bad_become_inactive: ["3.0"] },
-      "1 PG of pool scratch (size 1, min_size 1) would become inactive; raise its size to 2 with min_size 1, or set skipUpgradeChecks: then its clients wait while the OSD restarts",
+      "1 PG of pool scratch (size 1, min_size 1) would become inactive; raise its replicated.size, or if no object describes it, run ceph osd pool set scratch size 2 && ceph osd pool set scratch min_size 1, and once its PGs are clean, run ceph osd pool set scratch size 3 && ceph osd pool set scratch min_size 2; or set skipUpgradeChecks: then its clients wait while the OSD restarts",
     ],
     [
       "names a pool with missing copies",

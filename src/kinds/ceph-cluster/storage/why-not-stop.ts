@@ -1,5 +1,6 @@
 import type { OsdStopReport } from "../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../ceph/commands/pool.ts";
+import { sayHowToAddCopies } from "../../../hazards/explain-node-loss.ts";
 import { counted, plural } from "../../../text.ts";
 import type { OsdStopRefusal } from "./ask-to-stop-osds.ts";
 
@@ -48,7 +49,8 @@ function sayReport(report: OsdStopReport, pools: readonly PoolDetail[]): string 
 function sayCause(pool: PoolDetail | undefined): string {
   if (pool === undefined || pool.size > pool.min_size) return ", because copies are missing";
   if (pool.size > 1) return "; raise its size or lower min_size";
-  return "; raise its size to 2 with min_size 1, or set skipUpgradeChecks: then its clients wait while the OSD restarts";
+  const withoutObject = sayHowToAddCopies(pool.pool_name);
+  return `; raise its replicated.size, or if no object describes it, ${withoutObject}; or set skipUpgradeChecks: then its clients wait while the OSD restarts`;
 }
 
 /** `12 PGs of pool rbd (size 2, min_size 2)` */

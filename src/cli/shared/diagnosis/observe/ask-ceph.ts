@@ -3,6 +3,7 @@ import { observeUnscaled } from "../../../../capacity/unscaled.ts";
 import type { Ceph } from "../../../../ceph/ceph.ts";
 import { isCephError } from "../../../../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../../../../ceph/commands/cluster.ts";
+import { type ConfigSetting, configDump } from "../../../../ceph/commands/config.ts";
 import { type CrushMap, crushDump } from "../../../../ceph/commands/crush.ts";
 import {
   type CephDevice,
@@ -13,6 +14,7 @@ import {
 import type { FsMap } from "../../../../ceph/commands/fs.ts";
 import { withTimeout } from "../../../../ceph/limits.ts";
 import { orUndefined } from "../../../../ceph/or-undefined.ts";
+import { judgedSettings } from "../../../../hazards/left-settings.ts";
 import type { Deployment, Stored } from "../../../../kube/index.ts";
 import { type HealthFacts, observeHealth } from "../../../../reconcile/health/observe.ts";
 import { missingRightForCeph, reachCeph } from "../../cluster/ceph.ts";
@@ -30,6 +32,8 @@ export type CephAnswer =
       readonly health: HealthFacts;
       readonly checks: CheckFacts;
       readonly crush?: CrushMap | undefined;
+      /** Those of the mons' settings that hazards depend on. */
+      readonly settings?: readonly ConfigSetting[] | undefined;
       /** These three are undefined if no mgr answers. */
       readonly space?: RoomFacts | undefined;
       readonly latencies?: Latencies | undefined;
@@ -66,9 +70,10 @@ export async function askCeph(
       const { status, osdMap } = health;
       const hasMgr = status.mgrmap.available;
       const askingCrush = orUndefined(crushDump(ceph));
-      const [checks, crush, unscaled] = await Promise.all([
+      const [checks, crush, settings, unscaled] = await Promise.all([
         observeChecks(look, ceph, health),
         askingCrush,
+        orUndefined(configDump(ceph).then(judgedSettings)),
         askingCrush.then((map) => (hasMgr ? observeUnscaled(ceph, map, osdMap?.pools) : [])),
       ]);
       // This comes last, because a mgr that does not answer ends the session for all questions.
@@ -85,6 +90,7 @@ export async function askCeph(
         health,
         checks: { ...checks, unscaled },
         crush,
+        settings,
         space,
         latencies,
         devices,

@@ -1,4 +1,5 @@
 import { advise } from "../../../../daemons/diagnosis/advice.ts";
+import { daemonPlaces } from "../../../../hazards/daemon-places.ts";
 import { counted } from "../../../../text.ts";
 import { known } from "../../cluster/fact.ts";
 import { hazardsOfCluster, type ObjectHazard } from "../../cluster/hazards.ts";
@@ -20,6 +21,10 @@ export function hazardsOf(seen: Observed): ObjectHazard[] {
     nodes,
     crush: ceph.type === "answered" ? ceph.crush : undefined,
     space: ceph.type === "answered" ? ceph.space : undefined,
+    settings: ceph.type === "answered" ? ceph.settings : undefined,
+    // a list that has failed may have the spec of a pool
+    places:
+      seen.unread.length > 0 ? undefined : daemonPlaces({ ...seen, pods: seen.workloads.pods }),
     operatorPods: seen.operator?.pods,
   });
 }

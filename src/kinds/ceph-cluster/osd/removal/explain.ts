@@ -1,13 +1,16 @@
+import { poolOfMgrs } from "../../../../ceph/commands/pool.ts";
 import { visible } from "../../../../ceph/quote.ts";
 import { sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
+import { sayMonRequest } from "../../../../daemons/mon-request.ts";
+import { sayBuiltinMgr } from "../../../../hazards/explain-node-loss.ts";
 import { plural, sayObjects } from "../../../../text.ts";
-import { sayMonRequest } from "../../pass/mon-request.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { explainOsdExit } from "../explain-exit.ts";
 import type { LossRisk, RemovalGoal } from "./decide.ts";
-import type { Removal, Removals, UnconfirmedRequest } from "./progress.ts";
+import { isMoving } from "./holding-pools.ts";
+import type { Removal, RemovalStage, Removals, UnconfirmedRequest } from "./progress.ts";
 import { annotationOf, confirmationsOf } from "./request.ts";
 import type { WipeReport } from "./wipe-job.ts";
 
@@ -30,8 +33,8 @@ export function sayRemovals(world: World, { underWay, queued, waiting }: Removal
     ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),
     ...(queued.length === 0 ? [] : [`${queued.length} more to migrate`]),
     ...underWay
-      .flatMap(({ osd, stage }) =>
-        stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, stage.risk)] : [],
+      .flatMap(({ osd, goal, stage }) =>
+        stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, goal, stage)] : [],
       )
       .slice(0, 1),
   ].join("; ");
@@ -43,11 +46,6 @@ function sayAwaited(world: World, [first]: Removals["waiting"]): string {
   return `the destroyed osd.${first.id} has a new disk on ${first.hostname}; add one that the spec selects, or run ceph osd purge ${first.id}`;
 }
 
-const isMoving = ({ ceph }: World) =>
-  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) =>
-    /backfilling|recovering|peering|activating/.test(state_name),
-  );
-
 const risks: Readonly<Record<LossRisk, string>> = {
   noMgr: "no mgr reports the state of the PGs",
   oneCopy: "a pool has size 1",
@@ -56,11 +54,23 @@ const risks: Readonly<Record<LossRisk, string>> = {
   degraded: "PGs are degraded",
 };
 
-function sayStalled({ id }: PlacedOsd, risk: LossRisk | undefined): string {
-  const stalled =
-    "no data is moving now; if the other OSDs cannot take all copies, add a disk first";
+function sayStalled(
+  { id }: PlacedOsd,
+  goal: RemovalGoal,
+  { risk, pools, isUp }: Extract<RemovalStage, { type: "draining" }>,
+): string {
+  const ofPools =
+    pools.length === 0
+      ? ""
+      : ` of ${plural(pools.length, "pool")} ${sayObjects(pools.map(visible))}`;
+  const stalled = `no data is moving now; if the other OSDs cannot take all copies${ofPools}, add a disk first`;
   if (risk !== undefined)
     return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
+  // no disk follows a removed one, so the copies would be missing for good
+  if (goal === "remove" && isUp && pools.length > 0) {
+    const forMgrs = pools.includes(poolOfMgrs) ? `, for ${poolOfMgrs} in ${sayBuiltinMgr}` : "";
+    return `${stalled}, or lower replicated.size${forMgrs}`;
+  }
   const force = `scale Deployment ${names.osd(id)} to 0 and run ceph osd destroy ${id} --force`;
   return `${stalled}, or accept fewer copies for a while: ${force}`;
 }

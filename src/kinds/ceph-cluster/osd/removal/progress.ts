@@ -15,6 +15,8 @@ export type RemovalStage =
       readonly isUp: boolean;
       readonly pgsLeft: number | undefined;
       readonly risk: LossRisk | undefined;
+      /** Those that hold up the removal while no data moves. */
+      readonly pools: readonly string[];
     }
   | { readonly type: "stopping"; readonly trouble?: Trouble | undefined }
   | { readonly type: "wiping"; readonly trouble: Trouble | undefined }

@@ -135,6 +135,18 @@ describe("the replacement of an OSD", () => {
     );
   });
 
+  test("names the pool that holds up its removal, and offers no force", async () => {
+    const world = await osdWorld(three, all);
+    await world.ceph.admin().command({ prefix: "osd pool create", pool: "fits", size: 2 });
+    await request(world, "remove", 1);
+
+    const message = await readiness(world);
+    expect(message).toContain(
+      "all copies of pool .mgr, add a disk first, or lower replicated.size, for .mgr in a CephBlockPool builtin-mgr",
+    );
+    expect(message).not.toContain("--force");
+  });
+
   test.each([
     [0.2, false],
     [0.6, true],

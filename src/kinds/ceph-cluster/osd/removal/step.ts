@@ -48,6 +48,7 @@ import { uncleanPgs } from "../rollout/roll-out.ts";
 import type { RemovalGoal } from "./decide.ts";
 import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayEnded, sayMonsLeft } from "./explain.ts";
+import { holdingPools } from "./holding-pools.ts";
 import { monsLeftWithout } from "./mons-left.ts";
 import { type Removal, type RemovalStage, type Removals } from "./progress.ts";
 import { isToMigrate, requestOn } from "./request.ts";
@@ -238,7 +239,8 @@ async function draining(
     poolSizes: dump.pools.map(({ size }) => size),
     isUp,
   });
-  return { type: "draining", isUp, pgsLeft: use?.pgs, risk };
+  const pools = await holdingPools(world, act, { id, isUp }, dump);
+  return { type: "draining", isUp, pgsLeft: use?.pgs, risk, pools };
 }
 
 /** Why a Pod of an OSD does not terminate; undefined while it has time left. */

@@ -1,4 +1,4 @@
-import { names } from "./names.ts";
+import { apps } from "./names.ts";
 
 /** The annotation of a mon's Deployment by which a user asks the operator to replace that mon. */
 export const replaceMonAnnotation = "mon.rook.io/replace";
@@ -8,5 +8,5 @@ export const monConfirmation = (id: string): string => `yes-really-replace-mon-$
 
 /** The command that requests the replacement of a mon. */
 export function sayMonRequest(namespace: string, id: string): string {
-  return `kubectl -n ${namespace} annotate deployment ${names.mon(id)} ${replaceMonAnnotation}=${monConfirmation(id)}`;
+  return `kubectl -n ${namespace} annotate deployment ${apps.mon}-${id} ${replaceMonAnnotation}=${monConfirmation(id)}`;
 }

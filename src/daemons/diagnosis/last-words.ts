@@ -32,7 +32,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /unable to find any \S+ address in networks/i,
-    "give the node such an address, or correct network.addressRanges",
+    "give the node such an address, or correct network.addressRanges; if the spec lacks that network, remove it as public_network or cluster_network from the mons with ceph config rm",
   ],
   [
     /CPU does not support x86-64-v\d|Caught signal \(Illegal instruction\)|^exit code 132$/i,

@@ -13,8 +13,11 @@ export { nodeAddresses } from "./mon/network/node-address.ts";
 export { explainMonExit, storeAnswerOf } from "./mon/pod/explain-exit.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";
 export { findingsOf } from "./osd/devices/findings.ts";
+export { helpWithLostNode } from "./osd/explain.ts";
+export { sayMissingNodes } from "./osd/explain-devices.ts";
 export { explainOsdExit, withoutRemoval } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
+export { begunRemovals } from "./osd/removal/wipe-job.ts";
 export { closedNodes, closureOf } from "./pass/closure.ts";
 export { apps } from "./pass/names.ts";
 export {

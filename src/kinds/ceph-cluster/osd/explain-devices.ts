@@ -205,15 +205,18 @@ function sayLooks({ world, looks }: OsdFindings, refused: readonly RefusedDevice
       ];
 }
 
+/** For entries of `storage.nodes` that match no Node. */
+export function sayMissingNodes(missing: readonly string[]): string {
+  return `storage.nodes names ${sayObjects(missing.map(visible))}, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node`;
+}
+
 function sayUnusable({ world, unknown, unusable }: OsdFindings): string[] {
   const twice = unknown.filter((name) =>
     world.nodes.some(({ metadata }) => metadata.name === name),
   );
   const missing = unknown.filter((name) => !twice.includes(name));
   const said = [
-    missing.length === 0
-      ? []
-      : `storage.nodes names ${sayObjects(missing.map(visible))}, but no node has this name, or this value in its label kubernetes.io/hostname; correct the name, or add the node`,
+    missing.length === 0 ? [] : sayMissingNodes(missing),
     twice.length === 0
       ? []
       : `storage.nodes lists ${sayObjects(twice)} twice, by its name and by its label kubernetes.io/hostname; list it once, with all its devices`,

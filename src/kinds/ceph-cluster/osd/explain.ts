@@ -1,6 +1,6 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
-import { sayCommand } from "../../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, sayCommand, sayHelp } from "../../../daemons/diagnosis/advice.ts";
 import {
   sayShortly,
   sayTrouble,
@@ -244,13 +244,26 @@ export function tellMoved({ osd, movesTo }: Sighting): ClusterEvent[] {
   return [{ type: "Normal", reason: "OSDMoved", message }];
 }
 
+/** What to do about an OSD whose Node no longer exists. */
+export function helpWithLostNode({ id, claims }: PlacedOsd): Advice[] {
+  if (claims === undefined)
+    return [
+      advise("bring the node back with its disks, or move them to another storage node"),
+      advise("if the disks are lost, remove the OSD", requestCommand("remove", id)),
+    ];
+  return [
+    advise(
+      `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there`,
+    ),
+    advise("if they are lost, replace the OSD", requestCommand("replace", id)),
+  ];
+}
+
 /** One sentence for the OSDs whose nodes are gone; its commands are for the first of them. */
 function explainLostNodes([first, ...others]: readonly PlacedOsd[]): string[] {
   if (first === undefined) return [];
-  const { id, hostname, claims } = first;
-  const help = claims
-    ? `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there; if they are lost, replace the OSD: ${sayCommand(requestCommand("replace", id))}`
-    : `bring it back with its disks, or move them to another storage node; if the disks are lost, remove the OSD: ${sayCommand(requestCommand("remove", id))}`;
+  const { id, hostname } = first;
+  const help = sayHelp(helpWithLostNode(first));
   const also = others.map(
     (osd) => `osd.${osd.id}${osd.hostname === hostname ? "" : ` on ${osd.hostname}`}`,
   );

@@ -167,7 +167,7 @@ export const osdRows: readonly Row[] = [
       "the addresses of these OSDs are outside `public_network`, so clients may not reach them",
     remedy: () => [
       advise(
-        "let `network.addressRanges.public` of the CephCluster cover all nodes, then restart these OSDs one at a time",
+        "let `network.addressRanges.public` of the CephCluster cover all nodes, and remove another `public_network` from the mons, then restart these OSDs one at a time",
       ),
       advise(
         `with IPv6, Ceph 19 before 19.2.3 also reports addresses that are inside the range; then only mute the check in \`healthCheck.muteHealthWarning\`, and update to ${recommendedVersions[19]}`,

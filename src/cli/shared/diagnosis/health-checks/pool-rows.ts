@@ -183,7 +183,12 @@ export const poolRows: readonly Row[] = [
     codes: ["POOL_NO_REDUNDANCY"],
     severity: "warning",
     meaning: "a pool has one copy, so one lost disk loses its data",
-    remedy: () => [advise("raise `replicated.size` in its spec"), toMute],
+    remedy: () => [
+      advise(
+        "raise `replicated.size` in its spec; for `.mgr`, create a CephBlockPool with that `spec.name`",
+      ),
+      toMute,
+    ],
   },
   {
     codes: ["POOL_APP_NOT_ENABLED"],

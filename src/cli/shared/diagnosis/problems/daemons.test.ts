@@ -1,14 +1,19 @@
 import { expect, test } from "@jest/globals";
 import { problemsOf } from "../../../../../test/support/application-scene.ts";
+import { decideChecked } from "../../../../../test/support/decide-checked.ts";
+import { osdWorld, patchSpec, readiness, withSet } from "../../../../../test/support/osd-world.ts";
 import {
   claimOf,
   commandsOf,
   namespace,
+  operatorDeployment,
   remediesOf,
   statusScene,
   tiedTo,
 } from "../../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../../test/support/store-objects.ts";
+import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { configSet } from "../../../../ceph/commands/config.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
 import {
   Deployment,
@@ -17,6 +22,7 @@ import {
   PersistentVolumeClaim,
   Pod,
 } from "../../../../kube/index.ts";
+import { observe } from "../observe.ts";
 
 const osds = { namespace, labels: { app: "rook-ceph-osd" } };
 
@@ -38,7 +44,7 @@ test("a changed hostname label is to be restored, before and after daemons end",
   const after = await look();
   expect(problemsOf(after)[0]?.code).toBe("DaemonDown");
   expect(commandsOf(after)).toContain(restore);
-  expect(remediesOf(after)).not.toContain("bring that node back");
+  expect(remediesOf(after)).not.toContain("node back");
 });
 
 test("an OSD whose volume is tied to a deleted node needs that node, and no placement", async () => {
@@ -89,4 +95,57 @@ test("purged OSDs are not to be started, and explain why pools lack a host", asy
   expect(commandsOf(status)).toEqual(
     purged.map(({ metadata }) => `kubectl -n rook-ceph delete deployment ${metadata.name}`),
   );
+});
+
+/** The remedies of the status, after the operator has had some minutes. */
+async function remediesIn(world: TestWorld): Promise<string> {
+  const { kube, ceph: connector, clock } = world;
+  await kube.create(Deployment, operatorDeployment("Jackdaw"));
+  for (let minute = 0; minute < 4; minute += 1) {
+    await clock.advance(60_000);
+    await world.reconcile(keyOf(namespace));
+  }
+  return remediesOf(decideChecked(await observe({ kube, connector, clock, namespace })));
+}
+
+test("an OSD on a cloud volume whose Node is deleted gets the step that starts it", async () => {
+  const world = await osdWorld(["", "", ""], withSet(), { mon: { count: 3 } });
+  await world.kube.delete(Node, { name: "node1" });
+
+  expect(await remediesIn(world)).toMatch(/delete Deployment rook-ceph-osd-\d, and the OSD starts/);
+});
+
+test("a deleted Node that the spec lists by its name leads to storage.nodes", async () => {
+  const { kube, after } = await statusScene();
+  await kube.delete(Node, { name: "node1" });
+
+  expect(remediesOf(await after(240, 60))).toContain("storage.nodes names node1");
+});
+
+test("an OSD that a user has stopped for its migration is not to be started", async () => {
+  const world = await osdWorld(["sdb", "sdb", "sdb"], { useAllNodes: true, useAllDevices: true });
+  const migration = { confirmation: "yes-really-migrate-osds" };
+  await patchSpec(world, { storage: { config: { encryptedDevice: "true" }, migration } });
+  await world.clock.advance(60_000);
+  await world.settle();
+  expect(await readiness(world)).toContain("scale Deployment rook-ceph-osd-0 to 0");
+  await world.kube.mergePatch(Deployment, keyOf("rook-ceph-osd-0"), { spec: { replicas: 0 } });
+
+  expect(await remediesIn(world)).not.toContain("--replicas=1");
+});
+
+test("an OSD that finds no address in a network of the mons gets the command that removes it", async () => {
+  const { world, kube, after } = await statusScene();
+  await configSet(world.ceph.admin(), "global", "cluster_network", "203.0.113.0/24");
+  const message = "unable to find any IPv4 address in networks '203.0.113.0/24' interfaces ''";
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.labels?.["ceph-osd-id"] === "0" ? { type: "crash", exitCode: 1, message } : undefined,
+  );
+  for (const { metadata } of await kube.list(Pod, { labels: { "ceph-osd-id": "0" } }))
+    await kube.delete(Pod, keyOf(metadata.name));
+
+  const status = await after(120, 60);
+
+  expect(commandsOf(status)[0]).toContain("ceph config rm global cluster_network");
+  expect(await readiness(world)).toMatch(/crash-looping.*cluster_network from the mons/);
 });

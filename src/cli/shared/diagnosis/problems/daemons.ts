@@ -14,10 +14,14 @@ import { appOf, cephVersionLabel } from "../../../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../../../daemons/lookups.ts";
 import { boundTo, hasEnded, isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../../daemons/pod/scale.ts";
+import { helpWithLeftNetwork, leftNetworks } from "../../../../hazards/left-settings.ts";
 import {
+  begunRemovals,
   explainMonExit,
   explainOsdExit,
+  helpWithLostNode,
   osdOfDeployment,
+  sayMissingNodes,
   storeAnswerOf,
   withoutRemoval,
 } from "../../../../kinds/ceph-cluster/for-commands.ts";
@@ -78,8 +82,11 @@ const exitWords: Readonly<Record<string, (trouble: Trouble) => Trouble>> = {
 function isGoing(seen: Observed, deployment: Deployment): boolean {
   const isRequested = (goal: string) =>
     deployment.metadata.annotations?.[`osd.rook.io/${goal}`]?.startsWith("yes-really-") === true;
+  const uuid = osdOfDeployment(deployment)?.uuid;
   return (
     scaledDown(deployment)?.by === "operator" ||
+    // a migration has no annotation, and may ask the user to stop the OSD
+    begunRemovals(seen.causes.jobs).some((begun) => begun.uuid === uuid) ||
     isRequested("replace") ||
     (isRequested("remove") && !isRook(seen))
   );
@@ -269,8 +276,19 @@ function withNode(seen: Observed, daemon: Away, trouble: Trouble): Trouble {
   return {
     ...trouble,
     detail: `it can run only on ${hostname}, and no Node has that label kubernetes.io/hostname any more`,
-    help: relabelled ? helpToRelabel(seen, relabelled, hostname) : helpWithoutNode(daemon),
+    help: relabelled
+      ? helpToRelabel(seen, relabelled, hostname)
+      : helpWithDeletedNode(seen, daemon),
   };
+}
+
+/** For an OSD, the operator's own advice. Rook does not act on the steps of that advice. */
+function helpWithDeletedNode(seen: Observed, daemon: Away): Advice[] {
+  const osd = osdOfDeployment(daemon.deployment);
+  if (osd === undefined || isRook(seen)) return helpWithoutNode(daemon);
+  const { nodes, useAllNodes } = seen.cluster?.spec.storage ?? {};
+  const isListed = !useAllNodes && nodes?.some(({ name }) => name === osd.hostname) === true;
+  return [...(isListed ? [advise(sayMissingNodes([osd.hostname]))] : []), ...helpWithLostNode(osd)];
 }
 
 /** The trouble of a daemon that cannot be scheduled, if its volume is tied to a node that is gone. */
@@ -303,6 +321,14 @@ function withFoundDisk({ foundDisks }: Observed, daemon: Away, trouble: Trouble)
   return { ...trouble, help: [found, ...adviceOf({ ...trouble, help: others })] };
 }
 
+/** The steps for a daemon whose last words name a network that only the mons ask for. */
+function helpWithNetworks({ cluster, ceph }: Observed, { detail = "" }: Trouble): Advice[] {
+  if (cluster === undefined || ceph.type !== "answered") return [];
+  return leftNetworks(cluster.spec, ceph.settings ?? [])
+    .filter(({ value }) => detail.includes(value))
+    .map(helpWithLeftNetwork);
+}
+
 const helpIfSpinning: Readonly<Advice> = advise(
   "if the mon uses a whole CPU, set LimitNOFILE of the container runtime to 1048576",
 );
@@ -332,6 +358,7 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
       trouble: trouble && {
         ...trouble,
         help: ofLeftover ?? [
+          ...helpWithNetworks(seen, trouble),
           ...adviceOf(trouble),
           ...updateOf(seen, daemon),
           ...(daemon.type.type === "mon" && trouble.code === "failsProbe" ? [helpIfSpinning] : []),

@@ -210,7 +210,7 @@ describe("the devices of a node", () => {
     expect(message).toMatch(
       /osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring it back/,
     );
-    expect(message.split("bring it back with its disks")).toHaveLength(2);
+    expect(message.split("bring the node back with its disks")).toHaveLength(2);
   });
 
   test("the disks of a node that is gone continue on the node that has them now", async () => {

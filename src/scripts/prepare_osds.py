@@ -140,7 +140,7 @@ def inspect(device, mounted, asked_by_name, least=MINIMUM):
         raise Refused("readOnly")
     if device.size() < least:
         raise Refused("tooSmall", "%.1f" % (device.size() / 1024 ** 3))
-    if not (asked_by_name or WANTED["deviceFilter"] or WANTED["devicePathFilter"]):
+    if not (asked_by_name or WANTED.get("deviceFilter") or WANTED.get("devicePathFilter")):
         refuse_hidden_data(device)
     return None
 

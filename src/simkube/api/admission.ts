@@ -97,6 +97,8 @@ function filledIn(resource: SimResource, draft: Draft, before: SimObject | undef
     case "Deployment":
     case "ReplicaSet":
       return { ...draft, spec: { replicas: 1, ...fieldsOf(draft["spec"]) } };
+    case "StatefulSet":
+      return withStatefulSetDefaults(draft);
     case "Job":
       return before === undefined ? withJobDefaults(draft) : draft;
     case "Namespace":
@@ -110,6 +112,16 @@ function filledIn(resource: SimResource, draft: Draft, before: SimObject | undef
     default:
       return draft;
   }
+}
+
+/** `kubectl rollout status` refuses a StatefulSet whose strategy has no type. */
+function withStatefulSetDefaults(draft: Draft): Draft {
+  const spec = fieldsOf(draft["spec"]);
+  const given = fieldsOf(spec["updateStrategy"]);
+  const rollingUpdate = { partition: 0, ...fieldsOf(given["rollingUpdate"]) };
+  const updateStrategy =
+    given["type"] === undefined ? { type: "RollingUpdate", rollingUpdate } : given;
+  return { ...draft, spec: { replicas: 1, ...spec, updateStrategy } };
 }
 
 /** A Job without labels, such as that of a CronJob, gets those of its Pods. */

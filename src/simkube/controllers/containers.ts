@@ -2,7 +2,12 @@ import type { Clock } from "../../kube/clock.ts";
 import type { Node, Pod } from "../../kube/kinds.ts";
 import { withExpandedVariables } from "./expand-variables.ts";
 import { missingMount, missingVariable } from "./missing-parts.ts";
-import { type ContainerEnd, crashDelayMs, type PodBehaviour } from "./pod-behaviour.ts";
+import {
+  type ContainerEnd,
+  crashDelayMs,
+  type PodBehaviour,
+  type PodTiming,
+} from "./pod-behaviour.ts";
 import type { Life, PodLives } from "./pod-lives.ts";
 import { deadlineExceeded } from "./pod-status.ts";
 import { warn } from "./sim-events.ts";
@@ -25,6 +30,7 @@ export interface ContainerParts {
   readonly behaviour: PodBehaviour;
   readonly faults: Pick<SimFaults, "planOf">;
   readonly lives: PodLives;
+  readonly timing: PodTiming;
 }
 
 /**
@@ -127,13 +133,14 @@ export function failContainers(
     message: terminationMessage(pod, how),
     ...(reason === undefined ? {} : { reason }),
   };
+  life.crashLog = [how.log, how.message].filter(Boolean).join("\n");
   if (pod.spec?.restartPolicy === "Never") {
     lives.move(pod, life, { ...end, type: "ended", since: clock.now() });
     return;
   }
   life.restarts += 1;
   life.last = { reason: "Error", ...end, at: clock.now() };
-  const delay = crashDelayMs(life.restarts);
+  const delay = Math.min(crashDelayMs(life.restarts), parts.timing.longestBackOffMs ?? Infinity);
   lives.move(pod, life, {
     type: "waiting",
     reason: "CrashLoopBackOff",

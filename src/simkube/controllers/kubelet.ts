@@ -20,6 +20,8 @@ export interface Kubelet {
    * their log; a daemon is restarted.
    */
   crash(pod: Pod, log: string): void;
+  /** The log of the Pod's last run that failed; undefined if none has. */
+  crashLogOf(pod: Pod): string | undefined;
 }
 
 export interface KubeletOptions {
@@ -41,7 +43,7 @@ export interface KubeletOptions {
 export function createKubelet(options: KubeletOptions): Kubelet {
   const { store, clock, timing, behaviour, faults, nodeOf, isAlive, canUnmount } = options;
   const lives = createPodLives({ store, clock, nodeOf, isAlive });
-  const parts: ContainerParts = { store, clock, behaviour, faults, lives };
+  const parts: ContainerParts = { store, clock, behaviour, faults, lives, timing };
   const stopping = new Set<string>();
   const uidOf = (pod: Pod) => pod.metadata.uid ?? "";
   const starts = createStartTimes(clock, timing);
@@ -97,6 +99,7 @@ export function createKubelet(options: KubeletOptions): Kubelet {
       lives.forget(uid);
       stopping.delete(uid);
     },
+    crashLogOf: (pod) => lives.of(pod)?.crashLog,
     crash(pod, log) {
       const life = lives.of(pod);
       if (life !== undefined && life.state.type === "running")

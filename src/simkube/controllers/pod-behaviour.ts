@@ -64,6 +64,8 @@ export interface PodTiming {
   readonly bootMs?: number;
   /** Until a node has an image that none of its Pods had before; 0 if absent. */
   readonly pullMs?: number;
+  /** The longest wait before a crashed container starts again; 5 minutes if absent. */
+  readonly longestBackOffMs?: number;
 }
 
 /**

@@ -14,6 +14,8 @@ export interface Life {
   failedPulls: number;
   restarts: number;
   last?: LastEnd;
+  /** The log of the last run that failed. */
+  crashLog?: string;
   podIps: readonly string[];
   cancel: () => void;
   /** The action whose time came while the kubelet was lost. */

@@ -37,7 +37,9 @@ export interface SimControllersOptions {
  * and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated: completions and
  * parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and
  * networks, storage classes, DaemonSets, CronJobs, autoscaling, service accounts except the
- * `default` of each namespace, tokens, and the speed of real controllers.
+ * `default` of each namespace, tokens, and the speed of real controllers. StatefulSets ignore
+ * `podManagementPolicy`, `minReadySeconds`, `maxUnavailable`, `ordinals` and `whenScaled`, and a
+ * Pod that is created again below the `partition` gets the new template.
  */
 export interface SimControllers {
   /**
@@ -45,6 +47,8 @@ export interface SimControllers {
    * daemon are restarted.
    */
   crash(pod: ObjectKey, log: string): void;
+  /** The log of a Pod's last run that failed; undefined if none has. */
+  crashLogOf(pod: ObjectKey): string | undefined;
   stop(): void;
 }
 
@@ -101,6 +105,10 @@ export function createSimControllers(options: SimControllersOptions): SimControl
     crash: (key, log) => {
       const pod = store.get(Pod, key);
       if (pod !== undefined) kubelet.crash(pod, log);
+    },
+    crashLogOf: (key) => {
+      const pod = store.get(Pod, key);
+      return pod && kubelet.crashLogOf(pod);
     },
     stop: () => {
       unsubscribe();

@@ -1,15 +1,16 @@
 import { PersistentVolumeClaim, Pod, StatefulSet } from "../../kube/kinds.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
+import { isOwnedBy } from "../../kube/objects/is-owned-by.ts";
 import type { MakePod } from "./make-pod.ts";
-import { controlledBy, isStaying } from "./owned.ts";
+import { controlledBy, controllerOf, isStaying, keyOf } from "./owned.ts";
 import { type HashTemplate, isPodReady } from "./replicas.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
 const revisionLabel = "controller-revision-hash";
 
 /**
- * The StatefulSet controller, with the default policies: one Pod at a time, and claims stay.
- * Returns whether a Pod was refused.
+ * The StatefulSet controller. It changes one Pod at a time, and keeps no earlier template, so each
+ * new Pod gets the present one. Returns whether a Pod was refused.
  */
 export function reconcileStatefulSet(
   store: TypedStore,
@@ -47,15 +48,39 @@ export function reconcileStatefulSet(
     currentRevision: pods.every(isUpdated) ? revision : set.status?.currentRevision,
     updateRevision: revision,
   });
+  for (const pod of pods) setOwnerOfClaims(store, set, pod);
   const next = wanted.findIndex((pod) => !serves(pod));
   if (next !== -1)
     return (
       wanted[next] === undefined &&
       makePod(set, podWithClaims(store, set, next, revision)) !== undefined
     );
-  const leaving = pods.find((pod) => !wanted.includes(pod) || !isUpdated(pod));
+  const { type, rollingUpdate } = spec.updateStrategy ?? {};
+  const firstToUpdate = type === "OnDelete" ? Infinity : (rollingUpdate?.partition ?? 0);
+  const isDue = (pod: Pod) => !isUpdated(pod) && ordinalOf(pod) >= firstToUpdate;
+  const leaving = pods.find((pod) => !wanted.includes(pod) || isDue(pod));
   if (leaving !== undefined && isStaying(leaving)) store.remove(Pod, leaving);
   return false;
+}
+
+/** With `whenDeleted: Delete`, the set owns a Pod's claims, so the garbage collector takes them. */
+function setOwnerOfClaims(store: TypedStore, set: StatefulSet, pod: Pod): void {
+  const shallOwn = set.spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete";
+  for (const template of set.spec?.volumeClaimTemplates ?? []) {
+    const name = `${template.metadata?.name}-${pod.metadata.name}`;
+    const claim = store.get(PersistentVolumeClaim, { ...keyOf(pod), name });
+    if (claim === undefined || isOwnedBy(claim, set.metadata.uid) === shallOwn) continue;
+    // Kubernetes leaves a claim with another controller alone
+    if (shallOwn && controllerOf(claim) !== undefined) continue;
+    const others = (claim.metadata.ownerReferences ?? []).filter(
+      ({ uid }) => uid !== set.metadata.uid,
+    );
+    const ownerReferences = shallOwn ? [...others, controlledBy(set)] : others;
+    store.change(PersistentVolumeClaim, claim, (now) => ({
+      ...now,
+      metadata: { ...now.metadata, ownerReferences },
+    }));
+  }
 }
 
 /** Creates the missing claims of a Pod, and returns the Pod to create. */
@@ -74,7 +99,11 @@ function podWithClaims(
       ...claim,
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
-      metadata: { ...claim.metadata, ...key },
+      metadata: {
+        ...claim.metadata,
+        ...key,
+        labels: { ...claim.metadata?.labels, ...set.spec?.selector.matchLabels },
+      },
     };
     try {
       store.create(PersistentVolumeClaim, wanted);

@@ -19,6 +19,7 @@ import {
   answerResource,
   noProcesses,
   type ResourceAnswer,
+  type ResourceRequest,
   selectorOf,
 } from "./resource-requests.ts";
 import { reviewerAt } from "./reviews.ts";
@@ -38,6 +39,8 @@ export interface ApiServerOptions {
   readonly port?: number;
   /** Answers `kubectl exec`; without it, the server refuses that. */
   readonly exec?: SimExec;
+  /** Answers `kubectl logs` for a Pod that has crashed: the method of `SimControllers`. */
+  readonly crashLogOf?: ResourceRequest["crashLogOf"];
 }
 
 /** An API server on loopback. */
@@ -140,6 +143,7 @@ async function handle(
     bodyType,
     now: clock.now(),
     userAgent,
+    crashLogOf: options.crashLogOf,
   });
   send(options, response, route.resource, answer, accept);
 }

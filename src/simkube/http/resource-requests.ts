@@ -1,3 +1,4 @@
+import type { Pod } from "../../kube/kinds.ts";
 import { KubeError } from "../../kube/kube-error.ts";
 import type { ObjectKey } from "../../kube/object.ts";
 import { evictPod } from "../api/evict.ts";
@@ -25,6 +26,7 @@ export interface ResourceRequest {
   readonly now: number;
   /** `kubectl/v1.34.1 (linux/amd64)`: the default field manager if the query has none. */
   readonly userAgent: string;
+  readonly crashLogOf?: ((pod: ObjectKey) => string | undefined) | undefined;
 }
 
 /** The response: objects, which the client may request as a Table, or any other document. */
@@ -61,10 +63,7 @@ export function answerResource(store: KubeStore, request: ResourceRequest): Reso
         { ...route, name: route.name },
       );
     case "log":
-      return {
-        type: "text",
-        body: "This Pod is simulated: its containers run no process and write no log.\n",
-      };
+      return { type: "text", body: logOf(store, request, { ...route, name: route.name }) };
     case "eviction":
       return evict(store, request, { ...route, name: route.name });
     default:
@@ -90,6 +89,17 @@ function found(store: KubeStore, route: Named): SimObject {
   const object = store.get(route.resource, keyOf(route));
   if (object === undefined) throw notFound(route.resource, route.name);
   return object;
+}
+
+/** While a container waits for its restart, a kubelet shows the log of its last run. */
+function logOf(store: KubeStore, { query, crashLogOf }: ResourceRequest, route: Named): string {
+  const pod: Pod | undefined = store.get(route.resource, keyOf(route));
+  const isRunning = pod?.status?.containerStatuses?.[0]?.state?.running !== undefined;
+  const isOfLastRun = !isRunning || query.get("previous") === "true";
+  const log = isOfLastRun ? crashLogOf?.(keyOf(route)) : undefined;
+  if (log === undefined)
+    return "This Pod is simulated: its containers run no process and write no log.\n";
+  return `${log.trimEnd()}\n`;
 }
 
 function one(store: KubeStore, request: ResourceRequest, route: Named): ResourceAnswer {

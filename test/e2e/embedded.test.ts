@@ -16,12 +16,13 @@ describe("the embedded cluster, with kubectl", () => {
 
   beforeAll(async () => {
     demo = Demo.start();
-    await demo.until("Upgraded to quay.io/ceph/ceph:v20.2.4");
+    await demo.until("Upgraded to quay.io/ceph/ceph:v20.2.5");
     await demo.until("Claim photos is bound to bucket photos-");
+    await demo.until("Press Ctrl-C");
   });
   afterAll(() => demo.interrupt());
 
-  test("has shown an upgrade that a Pod was deleted in the middle of", () => {
+  test("has shown an upgrade that outlasts a deleted Pod, a killed operator and a wiped status", () => {
     const told = demo.printed
       .split("\n")
       .filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
@@ -29,15 +30,25 @@ describe("the embedded cluster, with kubectl", () => {
     const ready = at(/Ready after/);
     const patched = at(/kubectl patch cephcluster/);
     const deleted = at(/kubectl delete pod rook-ceph-osd-/);
+    const killed = at(/kills the operator/);
+    const started = at(/starts a new operator/);
     const order = [
       ready,
       patched,
       deleted,
-      at(/Upgraded to quay.io\/ceph\/ceph:v20.2.4/),
+      killed,
+      at(/The status is empty/),
+      started,
+      at(/Upgraded to quay.io\/ceph\/ceph:v20.2.5/),
       at(/Claim photos is bound/),
     ];
     expect(order).toEqual(order.toSorted((a, b) => a - b));
     expect(ready).toBeGreaterThan(0);
+    // without an operator, nothing writes the status; the new one does not begin again
+    expect(told[started - 1]).toContain("The status is empty");
+    expect(told.slice(started).find((line) => line.includes("Updating"))).toMatch(
+      /Updating OSDs: [2-4] of 6/,
+    );
   });
 
   const cluster = async () =>
@@ -300,13 +311,43 @@ describe("the embedded cluster, with kubectl", () => {
     );
   });
 
-  test("a disk that is pulled takes its OSD down, and the status names it", async () => {
-    await demo.kubectl(["annotate", "node", "node2", "--overwrite", "sim.jackdaw.dev/disks=sdb"]);
-    await eventually("the status names the OSD", async () => {
-      expect((await cluster()).status?.message).toMatch(
-        /Starting OSDs: 5 of 6 up; osd\.\d on node2 is crash-looping \(since \S+Z\): exit code 1: no device on node \S+ contains OSD/,
-      );
-    });
+  /** Runs the demo's suggestion that contains this text. */
+  async function follow(text: string): Promise<void> {
+    const line = demo.printed
+      .split("\n")
+      .find((each) => each.startsWith("  kubectl ") && each.includes(text));
+    if (line === undefined) throw new Error(`the demo suggests nothing with ${text}`);
+    const [, ...words] = line.match(/(?:[^ ']|'[^']*')+/g) ?? [];
+    await demo.kubectl(words.map((word) => word.replaceAll("'", "")));
+  }
+
+  const untilStatus = (pattern: RegExp) =>
+    eventually(
+      `the status matches ${pattern.source}`,
+      async () => expect((await cluster()).status?.message).toMatch(pattern),
+      { seconds: 30 },
+    );
+
+  test("a pulled disk takes its OSD down, the log and the status say why, and it comes back", async () => {
+    await follow("disks='sdb'");
+    await untilStatus(/osd\.\d on node2 is crash-looping/);
+    const [, id] = /osd\.(\d) on node2/.exec((await cluster()).status?.message ?? "") ?? [];
+    expect(
+      await demo.kubectl(["logs", `deployment/rook-ceph-osd-${id}`, "--previous"]),
+    ).not.toContain("This Pod is simulated");
+    await untilStatus(
+      /Starting OSDs: 5 of 6 up; osd\.\d on node2 is crash-looping \(since \S+Z\): exit code 1: no device on node \S+ contains OSD/,
+    );
+    await follow("disks='sdb sdc'");
+    await untilStatus(/^Cluster created successfully/);
+  });
+
+  test("a node without power is noticed sooner than in Kubernetes, and comes back", async () => {
+    await follow("power=off");
+    await untilStatus(/node3, which is not ready/);
+    await demo.until("has lost its node");
+    await follow("power=on");
+    await untilStatus(/^Cluster created successfully/);
   });
 
   test("logs and other programs than ceph say that they are not available", async () => {
@@ -354,7 +395,7 @@ describe("make demo for scripts", () => {
 });
 
 test("README.md: make run brings Ceph up in a demo without an operator", async () => {
-  const [commands = ""] = commandsOf("README.md", "Run it without a cluster");
+  const [commands = ""] = commandsOf("README.md", "Run it on your machine");
   const [startCluster = "", startOperator = ""] = commands.split("\n");
   const demo = Demo.by("sh", ["-c", startCluster]);
   let operator: Demo | undefined;

@@ -6,19 +6,26 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { styleText } from "node:util";
 import { CoreV1Api, KubeConfig, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
+import { wrap } from "../../src/cli/frame/terminal.ts";
 import { drawAnimation, drawScreen } from "./terminal-picture.mjs";
 
 const demoWindow = {
-  title: "make demo: the operator starts a Ceph cluster on a simulated Kubernetes, and updates it",
+  title: "make demo: the operator is killed during an upgrade of Ceph, and a new one goes on",
   columns: 118,
   rows: 22,
 };
 const statusWindow = { title: "jackdaw status: a node has lost its power", columns: 80 };
+const textColumn = 19;
 const colors = { cluster: "green", event: "magenta", user: "yellow" };
 
 const paint = (color, text) =>
   color === undefined ? text : styleText(color, text, { validateStream: false });
-const cut = (text, columns) => (text.length > columns ? `${text.slice(0, columns - 1)}…` : text);
+
+/** A line of the demo as the rows of the window; further rows begin below the text. */
+function rowsOf(line) {
+  const head = line.slice(0, textColumn);
+  return wrap(line.slice(textColumn), demoWindow.columns, head, " ".repeat(textColumn)).split("\n");
+}
 
 /** Reads the demo's output until the demo waits for the user. */
 async function followDemo(output) {
@@ -28,8 +35,9 @@ async function followDemo(output) {
     if (line.startsWith("Watch it in another terminal")) return { lines, kubeconfig };
     kubeconfig ??= /export KUBECONFIG=(.+)/.exec(line)?.[1];
     const [, seconds, who] = /^ *([\d.]+)s {2}(\w+)/.exec(line) ?? [];
-    if (seconds !== undefined)
-      lines.push({ at: Number(seconds), text: paint(colors[who], cut(line, demoWindow.columns)) });
+    if (seconds === undefined) continue;
+    for (const row of rowsOf(line))
+      lines.push({ at: Number(seconds), text: paint(colors[who], row) });
   }
   throw new Error("the demo has ended early");
 }

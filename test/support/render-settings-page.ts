@@ -79,7 +79,7 @@ const ofDemo: Descriptions<keyof DemoFlags> = {
   ],
   upgrade: [
     "`yes` with the operator and up to 30 OSDs, else `no`",
-    "show an upgrade from Ceph 19.2.6 to 20.2.4, delete a Pod during it, and then claim a bucket",
+    "show an upgrade from Ceph 19.2.6 to 20.2.5, delete a Pod and kill the operator during it, and then claim a bucket",
   ],
   once: [
     "–",
@@ -151,7 +151,7 @@ In the demo, annotate a Node to change its hardware:
 
 | annotation | example | meaning |
 | --- | --- | --- |
-| \`sim.jackdaw.dev/disks\` | \`sdb sdc:20 sdd=ext4\` | its disks, optionally with size in GiB and content |
+| \`sim.jackdaw.dev/disks\` | \`sdb sdc:20 sdd=ext4\` | its disks, separated by spaces, optionally with size in GiB and content |
 | \`sim.jackdaw.dev/power\` | \`off\` | the node has no power |
 | \`sim.jackdaw.dev/broken-mons\` | \`b d\` | mons whose store on this node is damaged |
 `;

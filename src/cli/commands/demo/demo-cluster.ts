@@ -9,7 +9,7 @@ export const demoKey = { namespace: "rook-ceph", name: "rook-ceph" } as const;
  */
 export const demoImages = {
   old: "quay.io/ceph/ceph:v19.2.6",
-  new: "quay.io/ceph/ceph:v20.2.4",
+  new: "quay.io/ceph/ceph:v20.2.5",
 } as const;
 
 /** The CephCluster of the demo, as large as its nodes allow. */

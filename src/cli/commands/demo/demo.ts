@@ -1,7 +1,4 @@
-import { randomBytes } from "node:crypto";
-import { Registry } from "prom-client";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { assembleOperator, runTerms } from "../../../assemble-operator.ts";
 import {
   type Clock,
   createHttpKube,
@@ -11,11 +8,10 @@ import {
   silentLogger,
   systemClock,
 } from "../../../kube/index.ts";
-import { createRuntimeMetrics } from "../../../runtime/index.ts";
 import { counted } from "../../../text.ts";
-import { isSingleProgram, version } from "../../../version.ts";
-import { holderIdentity } from "../../shared/settings/lease-holder.ts";
+import { version } from "../../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
+import { createDemoOperator, type DemoOperator } from "./demo-operator.ts";
 import { type DemoFlags, type DemoOptions, readDemoOptions } from "./demo-options.ts";
 import { type EmbeddedCluster, startEmbeddedCluster } from "./embedded-cluster.ts";
 import { createNarrator, type Happening } from "./narrator.ts";
@@ -23,9 +19,20 @@ import { pictureOf } from "./picture-of.ts";
 import { createScreen } from "./screen.ts";
 import { showBucket } from "./show-bucket.ts";
 import { showUpgrade } from "./show-upgrade.ts";
+import { whatToTry } from "./what-to-try.ts";
 
-/** Simulated Pods start about as fast as quick real ones. */
-const timing = { startMs: 600, readyMs: 700, jobMs: 900, stopMs: 500 } as const;
+/**
+ * Simulated Pods start about as fast as quick real ones. Kubernetes takes 40 s to notice a lost
+ * node, and up to 5 minutes to restart a container, which is too long for someone who watches.
+ */
+const timing = {
+  startMs: 600,
+  readyMs: 700,
+  jobMs: 900,
+  stopMs: 500,
+  nodeGraceMs: 1_000,
+  longestBackOffMs: 5_000,
+} as const;
 const pictureMs = 250;
 
 interface Requests {
@@ -35,8 +42,8 @@ interface Requests {
 
 /**
  * Starts an embedded cluster, runs the operator against it over HTTPS, creates a CephCluster, and
- * shows the progress until it is Ready. Then it upgrades Ceph, deletes a Pod during the upgrade,
- * and claims a bucket. It runs until `stop` aborts, or exits then with `--once`. With
+ * shows the progress until it is Ready. Then it upgrades Ceph, kills the operator during the
+ * upgrade, and claims a bucket. It runs until `stop` aborts, or exits then with `--once`. With
  * `--operator no`, the work is left to an operator of the user. Resolves to the exit code.
  */
 export async function runDemo(
@@ -48,13 +55,13 @@ export async function runDemo(
   const disks = Array.from(
     { length: options.osdsPerNode },
     (_, index) => `sd${diskLetters(index + 1)}`,
-  ).join(" ");
+  );
   const clock = systemClock;
   const startedAt = monotonicMs(clock);
   const cluster = await startEmbeddedCluster({
     clock,
     nodes: options.nodes,
-    disks: () => disks,
+    disks: () => disks.join(" "),
     timing,
   });
   const screen = createScreen(out);
@@ -71,17 +78,19 @@ export async function runDemo(
   const readyIn = whenReady(cluster, seconds);
   const show = () =>
     screen.show({
-      ...pictureOf(cluster.sim.store),
+      phase: pictureOf(cluster.sim.store).phase,
       seconds: seconds(),
       daemons: narrator.daemons(),
     });
   const pictures = setInterval(show, pictureMs);
-  const assemble = (kube: HttpKube) => operatorOf(cluster, { kube, electionKube: http, clock });
-  const running = options.operator
-    ? runTerms(() => connect(requests), assemble, { stop: end.signal, log: silentLogger }).then(
-        ({ reason }) => reason,
-      )
-    : aborted(end.signal);
+  const operator = createDemoOperator({
+    connect: () => connect(requests),
+    electionKube: http,
+    ceph: cluster.sim.ceph,
+    clock,
+    stop: end.signal,
+  });
+  if (options.operator) operator.start();
   /**
    * Waits for a step of the demo, the operator's end, the user's interrupt, or with `--once` the
    * timeout.
@@ -96,7 +105,7 @@ export async function runDemo(
     const first = await Promise.race([
       act.then((answer) => ({ answer })),
       late.promise,
-      running,
+      operator.ended,
       aborted(end.signal),
     ]);
     cancel();
@@ -130,6 +139,8 @@ export async function runDemo(
         showMore({
           kube: http,
           cluster,
+          clock,
+          operator: options.operator ? operator : undefined,
           nodes: options.nodes,
           seconds,
           tell: (what, at) => screen.tell(what, at),
@@ -138,7 +149,8 @@ export async function runDemo(
       if (shown.is === "over") return shown.code;
     }
     if (options.once) return 0;
-    screen.say(whatToTry(cluster, options));
+    screen.say(whatToTry(cluster.kubeconfig, options.nodes, disks));
+    narrator.includePods();
     const last = await race(new Promise<never>(() => {}));
     return last.is === "over" ? last.code : 0;
   } finally {
@@ -146,7 +158,7 @@ export async function runDemo(
     narrator.stop();
     screen.end();
     end.abort(new Error("the demo ends"));
-    await running;
+    await operator.kill();
     await http.close();
     await cluster.close();
   }
@@ -156,18 +168,20 @@ export async function runDemo(
 async function showMore(parts: {
   readonly kube: HttpKube;
   readonly cluster: EmbeddedCluster;
+  readonly clock: Clock;
+  readonly operator: DemoOperator | undefined;
   readonly nodes: number;
   readonly seconds: () => number;
   readonly tell: (happening: Happening, at: number) => void;
 }): Promise<void> {
-  const { kube, cluster, nodes, seconds, tell } = parts;
+  const { kube, cluster, clock, operator, nodes, seconds, tell } = parts;
   const user = {
     kube,
     store: cluster.sim.store,
     tell: (text: string) => tell({ about: "user", text }, seconds()),
   };
   const from = seconds();
-  await showUpgrade({ ...user, image: demoImages.new });
+  await showUpgrade({ ...user, clock, operator, image: demoImages.new });
   tell(
     {
       about: "cluster",
@@ -212,29 +226,6 @@ async function connectorOf(
     });
 }
 
-/** The demo's operator. It holds the Lease, so that another one on the same cluster stands by. */
-function operatorOf(
-  cluster: EmbeddedCluster,
-  { kube, electionKube, clock }: { kube: HttpKube; electionKube: HttpKube; clock: Clock },
-) {
-  return assembleOperator({
-    kube,
-    closeKube: () => kube.close(),
-    identity: holderIdentity("demo", randomBytes(4).toString("hex")),
-    electionKube,
-    connect: () => cluster.sim.ceph,
-    clock,
-    random: Math.random,
-    randomBytes: (count) => randomBytes(count),
-    log: silentLogger,
-    metrics: createRuntimeMetrics(new Registry()),
-    namespace: "rook-ceph",
-    cephPatienceMs: 300,
-    // detect a new disk soon
-    deviceIntervalMs: 60_000,
-  });
-}
-
 function introduction(
   { nodes, osdsPerNode, operator }: DemoOptions,
   { server, kubeconfig }: EmbeddedCluster,
@@ -246,37 +237,6 @@ function introduction(
 It has a CephCluster, but no operator. Start one in another terminal:
   export KUBECONFIG=${kubeconfig}
   make run    # without a clone: jackdaw operator
-`;
-}
-
-/** What starts this program from any folder. */
-const thisProgram = isSingleProgram
-  ? `"${process.execPath}"`
-  : `"${process.execPath}" "${process.argv[1] ?? ""}"`;
-
-function whatToTry({ kubeconfig }: EmbeddedCluster, { nodes }: DemoOptions): string {
-  const second = `node${Math.min(2, nodes)}`;
-  const last = `node${nodes}`;
-  return `
-Watch it in another terminal:
-  export KUBECONFIG=${kubeconfig}
-  kubectl get cephcluster,cephobjectstore,obc,pods -o wide
-  kubectl describe cephcluster rook-ceph
-  alias jackdaw='${thisProgram}'
-  jackdaw status                                                               # --watch follows it
-  jackdaw check
-  jackdaw disks
-  jackdaw volumes
-  jackdaw tools ceph status                                                    # or: osd tree, osd df, health detail
-
-Try:
-  kubectl delete pod -l mon=a                                                  # delete a Pod
-  kubectl annotate node ${second} --overwrite sim.jackdaw.dev/disks=sdb            # remove all disks except sdb from ${second}
-  kubectl annotate node ${last} --overwrite sim.jackdaw.dev/power=off            # power off ${last}; "on" powers it on again
-  kubectl delete deployment rook-ceph-mgr-a                                    # delete anything that the operator created
-  kubectl patch cephcluster rook-ceph --type merge -p '{"spec":{"cephVersion":{"image":"quay.io/ceph/ceph:v20.2.5"}}}'
-
-Press Ctrl-C to stop the demo and remove everything.
 `;
 }
 

@@ -17,6 +17,8 @@ export interface DaemonCount {
 /** Reports changes in a store as they happen. */
 export interface Narrator {
   daemons(): readonly DaemonCount[];
+  /** From now on, it also reports each change of a Pod. */
+  includePods(): void;
   stop(): void;
 }
 
@@ -28,12 +30,15 @@ const types: readonly string[] = ["mon", "mgr", "osd"];
 export function createNarrator(store: KubeStore, tell: (happening: Happening) => void): Narrator {
   const tally = createTally();
   let pods = 0;
+  let includesPods = false;
 
   const onPod = (pod: Pod, before: Pod | undefined, type: Change["type"]): void => {
     tally.count(pod, type !== "deleted");
     if (type === "added") pods += 1;
     if (type === "deleted") pods -= 1;
-    if (pods > mostPods) return;
+    // the Jobs that look for new disks would fill the screen of a cluster at rest
+    const isOfJob = pod.metadata.labels?.["job-name"] !== undefined;
+    if (!includesPods || isOfJob || pods > mostPods) return;
     const { name } = pod.metadata;
     if (type === "deleted") return tell({ about: "pod", text: `${name} was deleted` });
     const now = stateOf(pod);
@@ -44,6 +49,8 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
       });
   };
   const onCluster = (change: Change): void => {
+    if (change.before?.["status"] !== undefined && change.object["status"] === undefined)
+      return tell({ about: "cluster", text: "The status is empty" });
     const message = fieldsOf(change.object["status"])["message"];
     if (typeof message !== "string" || message === fieldsOf(change.before?.["status"])["message"])
       return;
@@ -68,8 +75,8 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
           text: `${name} ${key.slice("sim.jackdaw.dev/".length)}: ${is ?? "none"}`,
         });
     }
-    if (readyOf(before) !== readyOf(object))
-      tell({ about: "node", text: `${name} conditions: ${readyOf(object) ?? ""}` });
+    if (isNodeReady(before) !== isNodeReady(object))
+      tell({ about: "node", text: `${name} is ${isNodeReady(object) ? "Ready" : "not Ready"}` });
   };
   const react = (resource: SimResource, change: Change): void => {
     switch (resource.kind) {
@@ -94,6 +101,9 @@ export function createNarrator(store: KubeStore, tell: (happening: Happening) =>
   const unsubscribe = store.subscribe(react);
   return {
     daemons: () => tally.daemons(),
+    includePods: () => {
+      includesPods = true;
+    },
     stop: unsubscribe,
   };
 }
@@ -124,20 +134,20 @@ function createTally(): {
   };
 }
 
-/** A node's conditions as text, for comparison and display. */
-function readyOf(node: unknown): string | undefined {
+function isNodeReady(node: unknown): boolean {
   const conditions = fieldsOf(fieldsOf(node)["status"])["conditions"] as
     | { type: string; status: string }[]
     | undefined;
-  return JSON.stringify(conditions?.map((c) => [c.type, c.status]));
+  return conditions?.some((c) => c.type === "Ready" && c.status === "True") === true;
 }
 
 /** The state of a Pod in a few words; undefined if it is not worth showing. */
 function stateOf(pod: Pod): string | undefined {
   if (pod.metadata.deletionTimestamp !== undefined) return "is terminating";
-  if (pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true) {
-    return pod.metadata.labels?.["job-name"] === undefined ? "ready" : "runs";
-  }
+  if (pod.status?.conditions?.some((c) => c.type === "Ready" && c.status === "True") === true)
+    return "ready";
+  if (pod.status?.conditions?.some((c) => c.reason === "NodeNotReady") === true)
+    return "has lost its node";
   const state = pod.status?.containerStatuses?.[0]?.state;
   if (state?.terminated !== undefined)
     return state.terminated.exitCode === 0 ? "has completed" : "has failed";

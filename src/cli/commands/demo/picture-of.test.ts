@@ -6,7 +6,7 @@ import { pictureOf } from "./picture-of.ts";
 test("the demo shows the status of its CephCluster, and goes on when a user deletes the CRD", async () => {
   const world = await createTestWorld({ devices: { node1: ["sdb"] } });
   expect(pictureOf(world.sim.store)).toEqual({
-    phase: "Starting",
+    phase: "No status",
     message: "waiting for the operator's first pass",
   });
   await world.settle();

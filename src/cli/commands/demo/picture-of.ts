@@ -1,13 +1,12 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { isKubeError } from "../../../kube/index.ts";
 import type { KubeStore } from "../../../simkube/index.ts";
-import type { Picture } from "./screen.ts";
 
 /** What the CephCluster of the demo reports now. Users may delete it, and its CRD. */
-export function pictureOf(store: KubeStore): Pick<Picture, "phase" | "message"> {
+export function pictureOf(store: KubeStore): { readonly phase: string; readonly message: string } {
   const { phase, message } = statusIn(store);
   return {
-    phase: phase ?? "Starting",
+    phase: phase ?? "No status",
     message: message ?? "waiting for the operator's first pass",
   };
 }

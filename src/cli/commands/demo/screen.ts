@@ -1,6 +1,7 @@
 import { clearScreenDown, cursorTo, moveCursor } from "node:readline";
 import type { WriteStream } from "node:tty";
 import { styleText } from "node:util";
+import { wrap } from "../../frame/terminal.ts";
 import type { DaemonCount, Happening } from "./narrator.ts";
 
 /** The output of the demo. */
@@ -19,7 +20,6 @@ export interface Screen {
 export interface Picture {
   readonly seconds: number;
   readonly phase: string;
-  readonly message: string;
   readonly daemons: readonly DaemonCount[];
 }
 
@@ -39,18 +39,22 @@ export function createScreen(out: NodeJS.WriteStream): Screen {
   return out.isTTY ? liveScreen(out) : plainScreen(out);
 }
 
-function lineOf(
-  { about, text }: Happening,
-  seconds: number,
-  style: (about: Happening["about"], text: string) => string,
-): string {
-  return `${seconds.toFixed(1).padStart(7)}s  ${style(about, about.padEnd(8))} ${text}`;
+/** The time and the subject, which stand before a text. */
+function headOf(about: Happening["about"], seconds: number): string {
+  return `${seconds.toFixed(1).padStart(7)}s  ${about.padEnd(8)} `;
+}
+
+/** The lines for a terminal. What the user does stands out as a whole. */
+function linesOf({ about, text }: Happening, seconds: number, columns: number): string {
+  const head = headOf(about, seconds);
+  const lines = wrap(text, columns - 1, head, " ".repeat(head.length));
+  if (about === "user") return styleText(colours.user, lines);
+  return lines.replace(about, styleText(colours[about], about));
 }
 
 function plainScreen(out: NodeJS.WritableStream): Screen {
   return {
-    tell: (happening, seconds) =>
-      void out.write(`${lineOf(happening, seconds, (_about, text) => text)}\n`),
+    tell: ({ about, text }, seconds) => void out.write(`${headOf(about, seconds)}${text}\n`),
     show: () => {},
     say: (text) => void out.write(`${text}\n`),
     end: () => {},
@@ -59,7 +63,6 @@ function plainScreen(out: NodeJS.WritableStream): Screen {
 
 /** Lines scroll above an overview that is redrawn continuously. */
 function liveScreen(out: WriteStream): Screen {
-  const styled = (about: Happening["about"], text: string) => styleText(colours[about], text);
   let picture: Picture | undefined;
   let drawn = 0;
   const wipe = (): void => {
@@ -81,8 +84,7 @@ function liveScreen(out: WriteStream): Screen {
     draw();
   };
   return {
-    tell: (happening, seconds) =>
-      above(cut(lineOf(happening, seconds, styled), (out.columns || 100) + 9)),
+    tell: (happening, seconds) => above(linesOf(happening, seconds, out.columns || 100)),
     show: (next) => {
       picture = next;
       wipe();
@@ -95,7 +97,7 @@ function liveScreen(out: WriteStream): Screen {
   };
 }
 
-function render({ seconds, phase, message, daemons }: Picture, columns: number): string[] {
+function render({ seconds, phase, daemons }: Picture, columns: number): string[] {
   const isReady = phase === "Ready";
   const dots = (count: DaemonCount) =>
     count.all > 30
@@ -104,14 +106,7 @@ function render({ seconds, phase, message, daemons }: Picture, columns: number):
         styleText("gray", "○".repeat(Math.max(0, count.all - count.ready)));
   return [
     styleText("gray", "─".repeat(Math.min(columns - 1, 100))),
-    cut(
-      `${seconds.toFixed(0).padStart(5)}s  ${styleText(isReady ? ["green", "bold"] : ["cyan", "bold"], phase)}  ${message}`,
-      columns + 15,
-    ),
+    `${seconds.toFixed(0).padStart(5)}s  ${styleText([isReady ? "green" : "cyan", "bold"], phase)}`,
     `        ${daemons.map((count) => `${count.type}s ${dots(count)}`).join("   ")}`,
   ];
-}
-
-function cut(text: string, width: number): string {
-  return text.length <= width ? text : `${text.slice(0, width - 1)}…`;
 }

@@ -10,7 +10,7 @@ import { type UpgradeShow, when } from "./show-upgrade.ts";
  * once the claim is bound.
  */
 export async function showBucket(
-  { kube, store, tell }: Omit<UpgradeShow, "image">,
+  { kube, store, tell }: Pick<UpgradeShow, "kube" | "store" | "tell">,
   nodes: number,
 ): Promise<string> {
   const { namespace } = demoKey;

@@ -5,7 +5,7 @@ import { type CommandBlock, commandBlocks } from "./support/command-blocks.ts";
 const textOf = (path: string) => readFileSync(new URL(`../${path}`, import.meta.url), "utf8");
 
 test("README.md shows lines of the real reconcile, and a test that is compiled and run", () => {
-  const [shownTest, excerpt = "no excerpt", ...others] = [
+  const [excerpt = "no excerpt", shownTest, ...others] = [
     ...textOf("README.md").matchAll(/^```ts\n([\s\S]*?)^```$/gm),
   ].map(([, code]) => code);
   const reconcile = textOf("src/kinds/ceph-cluster/reconcile.ts").replaceAll(/^ +/gm, "");
@@ -13,6 +13,12 @@ test("README.md shows lines of the real reconcile, and a test that is compiled a
   expect(excerpt.split("// …\n").filter((piece) => !reconcile.includes(piece))).toEqual([]);
   expect(shownTest).toBe(textOf("src/kinds/ceph-cluster/readme.test.ts"));
   expect(others).toEqual([]);
+});
+
+test("README.md's progress messages are in the recording of the demo", () => {
+  const messages = textOf("README.md").match(/^Progressing: .+/gm) ?? ["no message"];
+
+  expect(messages.filter((message) => !textOf("docs/demo.svg").includes(message))).toEqual([]);
 });
 
 test.each([

@@ -6,7 +6,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "README.md": {
     "Try it": "test/e2e/embedded.test.ts", // `make test` is the first step of .ci/run
     "Deploy it": "test/e2e/long/documented-commands.test.ts",
-    "Run it without a cluster": "test/e2e/embedded.test.ts",
+    "Run it on your machine": "test/e2e/embedded.test.ts",
   },
   "CONTRIBUTING.md": {
     "Run it on real Kubernetes": "test/e2e/long/documented-commands.test.ts",
@@ -136,6 +136,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Use it with Rook": "test/e2e/long/commands-under-rook.test.ts",
     Rights: "test/e2e/long/commands-under-rook.test.ts",
     "Back up": "test/e2e/long/commands-under-rook.test.ts",
+  },
+  "docs/controllers/crash-tests.md": {
+    "Run it with jest": "test/e2e/long/jest-alone.test.ts",
   },
   "docs/controllers/tutorial.md": {
     "Create the project": "test/e2e/long/examples-tutorial.test.ts",

@@ -48,7 +48,7 @@ export interface SimControllers {
    */
   crash(pod: ObjectKey, log: string): void;
   /** The log of a Pod's last run that failed; undefined if none has. */
-  crashLogOf(pod: ObjectKey): string | undefined;
+  crashLogOf?(pod: ObjectKey): string | undefined;
   stop(): void;
 }
 

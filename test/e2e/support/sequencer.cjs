@@ -41,6 +41,7 @@ const alone = [
   "fencing-alone",
   "gateways",
   "guards-alone",
+  "jest-alone",
   "late-answer",
   "manifests",
   "mds-failover-alone",

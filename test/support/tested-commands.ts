@@ -105,6 +105,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
     "Change a claim": "test/e2e/long/task-pages.test.ts",
     "Delete a claim": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/s3-users.md": {
     Users: "test/e2e/long/task-pages.test.ts",
     Accounts: "test/e2e/long/task-pages.test.ts",
   },

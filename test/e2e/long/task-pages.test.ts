@@ -184,13 +184,8 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
     "a Pod stores an object in a bucket",
     async () => {
       await follow("docs/object-storage.md", ["Create a store", "Connect an application"]);
-      await follow("docs/buckets.md", [
-        "Claims",
-        "Use the bucket from a Pod",
-        "Change a claim",
-        "Users",
-        "Accounts",
-      ]);
+      await follow("docs/buckets.md", ["Claims", "Use the bucket from a Pod", "Change a claim"]);
+      await follow("docs/s3-users.md", ["Users", "Accounts"]);
 
       const [, remove = ""] = commandsOf("docs/buckets.md", "Delete a claim");
       expect(await reader.do(remove)).toContain('"photos" deleted');

@@ -55,7 +55,7 @@ const ofReason: Readonly<Record<string, Expected>> = {
   NotReconciled: ["warning", "label cephcluster rook-ceph ceph.rook.io/do-not-reconcile-"],
   RemovingOSDs: ["fault", "kubectl -n rook-ceph describe cephcluster"],
   StartingMDSs: ["outage", logs[1]],
-  MDSServesOtherFilesystem: wait,
+  MDSServesOtherFilesystem: ["fault", "refuse_standby_for_another_fs true"],
   StartingMgrs: logs,
 };
 

@@ -52,7 +52,7 @@ export function takenMdsProblems(seen: Observed): Problem[] {
     if (taken.length === 0) return [];
     return [
       {
-        severity: "warning",
+        severity: "fault",
         code: "MDSTaken",
         summary: `File system ${filesystem.mdsmap.fs_name} has no CephFilesystem, and has taken ${sayObjects(taken)} from another one`,
         help: helpPreserved(filesystem),

@@ -3,9 +3,13 @@ import { readFileSync } from "node:fs";
 import { evaluate } from "@marcbachmann/cel-js";
 import { parse } from "yaml";
 import type { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { isSelected, type KubeObject, type ListSelection } from "../../src/kube/index.ts";
 
-interface Updater {
-  readonly healthChecks: readonly { readonly kind: string; readonly expr: string }[];
+interface HealthCheck {
+  readonly kind: string;
+  readonly name?: string;
+  readonly labelSelector?: { readonly matchExpressions: NonNullable<ListSelection["expressions"]> };
+  readonly expr: string;
 }
 
 /** The `spec` in the page's block of YAML that contains this text. */
@@ -25,13 +29,30 @@ function specWith(text: string): unknown {
 export const nodeGateSpec = () =>
   specWith("muteHealthWarning:") as Pick<CephCluster["spec"], "healthCheck">;
 
-/** Evaluates the page's check for the kind of this object, with the variables that tuppr sets. */
-export function passesNodeGate(object: {
+interface Checked {
   readonly kind?: string;
   readonly status?: unknown;
-}): boolean {
-  const { healthChecks } = specWith("healthChecks:") as Updater;
-  const check = healthChecks.find(({ kind }) => kind === object.kind);
+}
+
+const healthChecks = () =>
+  (specWith("healthChecks:") as { healthChecks: readonly HealthCheck[] }).healthChecks;
+
+/** Evaluates a check with the variables that tuppr sets. */
+const passes = ({ expr }: HealthCheck, object: Checked) =>
+  evaluate(expr, { object, status: object.status ?? {} }) === true;
+
+/** Evaluates the page's check for the CephCluster, or for the operator's Deployment. */
+export function passesNodeGate(object: Checked): boolean {
+  const check = healthChecks().find(({ kind, name }) => kind === object.kind && name !== undefined);
   if (check === undefined) throw new Error(`The gate has no check for a ${object.kind}`);
-  return evaluate(check.expr, { object, status: object.status ?? {} }) === true;
+  return passes(check, object);
+}
+
+/** Evaluates the page's check for daemons. As in tuppr, it fails if it selects no Deployment. */
+export function daemonsPassNodeGate(deployments: readonly KubeObject[]): boolean {
+  const check = healthChecks().find(({ labelSelector }) => labelSelector !== undefined);
+  if (check?.labelSelector === undefined) throw new Error("The gate has no check for daemons");
+  const expressions = check.labelSelector.matchExpressions;
+  const selected = deployments.filter((each) => isSelected(each, { expressions }));
+  return selected.length > 0 && selected.every((each) => passes(check, each));
 }

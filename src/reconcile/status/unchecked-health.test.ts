@@ -1,5 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
-import { nodeGateSpec, passesNodeGate } from "../../../test/support/node-gate.ts";
+import {
+  daemonsPassNodeGate,
+  nodeGateSpec,
+  passesNodeGate,
+} from "../../../test/support/node-gate.ts";
 import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephClient } from "../../api/ceph-client/ceph-client.ts";
@@ -7,7 +11,15 @@ import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { names } from "../../daemons/names.ts";
 import { clusterKind } from "../../kinds/ceph-cluster/kind.ts";
-import { ConfigMap, KubeError, type MergePatch, Node, type StoredKube } from "../../kube/index.ts";
+import {
+  ConfigMap,
+  Deployment,
+  KubeError,
+  type MergePatch,
+  Node,
+  Pod,
+  type StoredKube,
+} from "../../kube/index.ts";
 import { powerAnnotation } from "../../simkube/index.ts";
 import { createReconciler } from "../create-reconciler.ts";
 
@@ -177,6 +189,23 @@ describe("the gate for node updaters in docs/operate/node-updaters.md is closed"
     await world.settle();
     expect(await isOpen(world)).toBe(true);
   });
+
+  test.each(["rook-ceph-mon", "rook-ceph-osd"])(
+    "while a Pod of %s is evicted, before any operator has noticed",
+    async (app) => {
+      const world = await healthyWorld();
+      const { kube, clock } = world;
+      expect(daemonsPassNodeGate(await kube.list(Deployment))).toBe(true);
+
+      await kube.mergePatch(Node, { name: "node1" }, { spec: { unschedulable: true } });
+      for (const { metadata, spec } of await kube.list(Pod, { labels: { app } }))
+        if (spec?.nodeName === "node1") await kube.delete(Pod, keyOf(metadata.name));
+      await clock.advance(3000);
+
+      expect(await healthOf(world)).toBe("HEALTH_OK");
+      expect(daemonsPassNodeGate(await kube.list(Deployment))).toBe(false);
+    },
+  );
 
   test("for a cluster without a status", () => {
     expect(passesNodeGate({ kind: "CephCluster" })).toBe(false);

@@ -1,11 +1,11 @@
 // docs/operate/nodes.md, "Reboot a node", with its gate for node updaters.
 
 import { expect } from "@jest/globals";
-import { passesNodeGate } from "../../../support/node-gate.ts";
+import { daemonsPassNodeGate, passesNodeGate } from "../../../support/node-gate.ts";
 import { readCephCluster } from "../../support/ceph-cluster.ts";
 import { drain } from "../../support/drains.ts";
 import { eventually } from "../../support/eventually.ts";
-import { getObject, kubectl } from "../../support/kubectl.ts";
+import { getObject, kubectl, listObjects } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
 import type { Reader } from "../../support/reader.ts";
 import { testCluster } from "../../support/test-cluster.ts";
@@ -15,6 +15,7 @@ async function whenGateOpens(): Promise<void> {
   const isOpen = async () => {
     expect(passesNodeGate(await readCephCluster())).toBe(true);
     expect(passesNodeGate(await getObject(namespace, "deploy", "rook-ceph-operator"))).toBe(true);
+    expect(daemonsPassNodeGate(await listObjects(namespace, "deployments"))).toBe(true);
   };
   await eventually("the gate is open", isOpen, { seconds: 600, everyMs: 1000 });
 }

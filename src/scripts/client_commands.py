@@ -1,4 +1,4 @@
-# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, object.ts, crush.ts, csi-volumes.ts and subvolume-groups.ts.
+# Commands that no daemon has: clients run them by themselves. They are in ceph/commands: rbd.ts, object.ts, crush.ts and csi-volumes.ts.
 import json
 from typing import TYPE_CHECKING
 
@@ -18,8 +18,6 @@ def run_in_client(cluster, command, data=""):
         # loaded on demand, because the operator needs it only for a dead node
         from .csi_volumes import run_csi
         return json.dumps(run_csi(cluster, command))
-    if command["prefix"] == "fs pin get":
-        return json.dumps(pins_of(cluster, command["vol_name"], command["path"]))
     if command["prefix"] == "rados purge namespaces":
         return json.dumps(purge_namespaces(cluster, command["pool"], command["namespaces"]))
     if command["prefix"] == "rados ls":
@@ -31,20 +29,6 @@ def run_in_client(cluster, command, data=""):
     else:
         change_rbd(cluster, command)
     return ""
-
-
-# How a directory of CephFS is pinned to MDSs. Only its MDS knows it.
-def pins_of(cluster, filesystem, path):
-    import cephfs, math
-    client = cephfs.LibCephFS(rados_inst=cluster)
-    client.mount(filesystem_name=filesystem)
-    try:
-        names = {"export": "ceph.dir.pin", "distributed": "ceph.dir.pin.distributed", "random": "ceph.dir.pin.random"}
-        pins = {pin: float(client.getxattr(path, name).decode().rstrip("\0")) for pin, name in names.items()}
-        # JSON has neither inf nor nan
-        return {pin: value if math.isfinite(value) else None for pin, value in pins.items()}
-    finally:
-        client.shutdown()
 
 
 def list_objects(cluster: "rados.Rados", pool_name: str, namespace: str) -> list:

@@ -7,7 +7,6 @@ import type {
   CephIdentity,
 } from "../ceph/ceph.ts";
 import { CephError } from "../ceph/ceph-error.ts";
-import { isMutation } from "../ceph/is-mutation.ts";
 import { parseTarget } from "../ceph/target.ts";
 import type { Clock } from "../kube/index.ts";
 import { answerRequest } from "./gateway/answer-request.ts";
@@ -32,6 +31,7 @@ import { stretchHandlers } from "./handlers/stretch-handlers.ts";
 import { subvolumeHandlers } from "./handlers/subvolume-handlers.ts";
 import type { DaemonView } from "./pods/daemon-view.ts";
 import { dueAt } from "./state/due-at.ts";
+import { isWrite } from "./state/is-write.ts";
 import { observe, wasRemoved } from "./state/observe.ts";
 import { gatewayAt } from "./state/realm-gateways.ts";
 import { addClient } from "./state/sim-clients.ts";
@@ -223,7 +223,7 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
     version = "20.2.4",
     random = (n: number) => new Uint8Array(n),
   } = options;
-  const log: CephCommand[] = [];
+  const log: { readonly command: CephCommand; readonly writes: boolean }[] = [];
   const hooks = new Set<CephIntercept>();
   let around: CephSurround = (_command, act) => act();
   /** Closes the connections to a namespace's cluster. */
@@ -262,7 +262,7 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
         command: async <T>(command: CephCommand, given: CephCommandOptions = {}) => {
           if (isClosed || ending.signal.aborted || given.signal?.aborted === true)
             throw new CephError("aborted", command.prefix, "canceled");
-          log.push(command);
+          log.push({ command, writes: isWrite(command, clusters.newest(identity.namespace)) });
           for (const hook of hooks) await hook(command, "before", given, identity);
           const answer = around(command, () => run(command, given, identity), {
             options: given,
@@ -283,8 +283,8 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
       return Promise.resolve();
     },
     close: () => Promise.resolve(),
-    commands: () => [...log],
-    mutations: () => log.filter(isMutation),
+    commands: () => log.map(({ command }) => command),
+    mutations: () => log.flatMap(({ command, writes }) => (writes ? command : [])),
     clearCommands: () => {
       log.length = 0;
     },

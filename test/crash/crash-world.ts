@@ -3,7 +3,6 @@ import { crdOf } from "../../src/api/crd/crd.ts";
 import { claimFields } from "../../src/api/object-bucket-claim/claim-config.ts";
 import { assembleOperator, type OperatorParts } from "../../src/assemble-operator.ts";
 import type { CephCommand, CephConnector } from "../../src/ceph/ceph.ts";
-import { isMutation } from "../../src/ceph/is-mutation.ts";
 import {
   type AnyFault,
   createDetermined,
@@ -25,6 +24,7 @@ import {
   type SimCluster,
   type SimClusterState,
 } from "../../src/simceph/sim-cluster.ts";
+import { isWrite } from "../../src/simceph/state/is-write.ts";
 import { accountUser } from "../../src/simkube/api/authorize.ts";
 import { authorizedKube } from "../../src/simkube/api/authorized-kube.ts";
 import { createFakeKube, type FakeKube } from "../../src/simkube/api/fake-kube.ts";
@@ -202,8 +202,10 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
     connect: () => tapCeph(sim.ceph, process, { interference, journal, given: swallowed.given }),
     log: swallowed.hearing(invariants.log),
   });
-  sim.ceph.intercept((command, when) => {
-    if (when === "after" && isMutation(command)) testbed.changed();
+  const writes = new WeakSet<CephCommand>();
+  sim.ceph.intercept((command, when, _options, { namespace }) => {
+    if (when === "before" && isWrite(command, sim.ceph.state(namespace))) writes.add(command);
+    if (when === "after" && writes.has(command)) testbed.changed();
   });
   const invariants = watchInvariants(
     sim,

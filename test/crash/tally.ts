@@ -1,9 +1,9 @@
 import type { CephCommand } from "../../src/ceph/ceph.ts";
 import { secretOptions } from "../../src/ceph/exec/radosgw-admin.ts";
-import { isMutation } from "../../src/ceph/is-mutation.ts";
 import { parseKeyring } from "../../src/ceph/keyring.ts";
 import type { TappedWrite } from "../../src/crashtest/index.ts";
 import { Node } from "../../src/kube/kinds.ts";
+import { isWrite } from "../../src/simceph/state/is-write.ts";
 import type { SimState } from "../../src/simceph/state/sim-state.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { askEachCluster, nameIn, saidIn } from "./clusters.ts";
@@ -110,7 +110,7 @@ function watchCommands(
   const idle: SaidCommand[] = [];
   const { ceph } = world.sim;
   ceph.surround((command, run, { options: { input }, identity: { namespace } }) => {
-    if (!isMutation(command)) return run();
+    if (!isWrite(command, ceph.state(namespace))) return run();
     // what its Pods have brought about is not what the command does
     askEachCluster(world.sim);
     const before = fingerprint(ceph.states());

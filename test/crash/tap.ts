@@ -1,13 +1,14 @@
 import { decodeAnswer } from "../../src/ceph/answer.ts";
 import type { Ceph, CephCommand, CephCommandOptions, CephConnector } from "../../src/ceph/ceph.ts";
 import { CephError } from "../../src/ceph/ceph-error.ts";
-import { isMutation } from "../../src/ceph/is-mutation.ts";
 import {
   type Interference,
   type Journal,
   type SimProcess,
   tapCall,
 } from "../../src/crashtest/index.ts";
+import type { FakeCeph } from "../../src/simceph/fake-ceph.ts";
+import { isWrite } from "../../src/simceph/state/is-write.ts";
 
 /** A connection to the cluster of a namespace. */
 interface Way {
@@ -25,7 +26,7 @@ interface Listeners {
 
 /** The way to Ceph, as one process sees it; what it asks and commands stands in the journal. */
 export function tapCeph(
-  connector: CephConnector,
+  connector: FakeCeph,
   process: SimProcess,
   { interference, journal, given }: Listeners,
 ): CephConnector {
@@ -34,7 +35,7 @@ export function tapCeph(
     command: CephCommand,
     options: CephCommandOptions | undefined,
   ): Promise<T> => {
-    const changes = isMutation(command);
+    const changes = isWrite(command, connector.state(namespace));
     const act = async (): Promise<T> => {
       try {
         return await inner.command<T>(command, options);

@@ -160,21 +160,6 @@ export async function resizeSubvolumeGroup(
   });
 }
 
-/**
- * How a group is pinned. A client reads it from the group's directory, because neither mons nor
- * mgrs know it. `ENOENT` if there is no group.
- */
-export async function subvolumeGroupPins(
-  ceph: Ceph,
-  vol_name: string,
-  group_name: string,
-): Promise<GroupPins> {
-  return ceph.command<GroupPins>(
-    { prefix: "fs pin get", vol_name, path: `/volumes/${group_name}` },
-    { target: "client" },
-  );
-}
-
 /** Changes one of a group's pins, and leaves the others. */
 export async function pinSubvolumeGroup(
   ceph: Ceph,

@@ -32,12 +32,7 @@ class Rados:
         if ".rgw.root" in command: return -2, b"", "unrecognized pool '.rgw.root'"
         if "silent" in command: threading.Event().wait()
         return (110, b"", "") if "osd" in command else (0, json.dumps(limits).encode(), "")
-class LibCephFS:
-    def __init__(self, rados_inst): pass
-    def mount(self, filesystem_name): pass
-    def shutdown(self): pass
-    def getxattr(self, path, name): return b"nan" if name.endswith("random") else b"1"
-sys.modules["rados"], sys.modules["cephfs"] = types.SimpleNamespace(Rados=Rados), types.SimpleNamespace(LibCephFS=LibCephFS)
+sys.modules["rados"] = types.SimpleNamespace(Rados=Rados)
 `;
 const parameters = [
   "-c",
@@ -112,15 +107,5 @@ function startSession() {
     await expect(
       runOnce({ prefix: "radosgw-admin realm list" }, { target: "client" }),
     ).rejects.toThrow("unrecognized pool '.rgw.root' (ENOENT)");
-  });
-
-  test("reports a pin that is not a number as null", async () => {
-    const command = { prefix: "fs pin get", vol_name: "myfs", path: "/volumes/csi" };
-
-    expect(await runOnce(command, { target: "client" })).toEqual({
-      export: 1,
-      distributed: 1,
-      random: null,
-    });
   });
 });

@@ -18,7 +18,7 @@ export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>(
   reasons: groupReasons,
   isDependent: true,
   reads: [],
-  // a pass starts a program to read the pins, and makes the mgr a client of the file system
+  // a pass sets the pins, and makes the mgr a client of the file system
   longIntervalMs: 3_600_000,
   moreTriggers: groupTriggers,
   problems: groupProblems,

@@ -12,7 +12,6 @@ import {
   pinSubvolumeGroup,
   resizeSubvolumeGroup,
   type SubvolumeGroup,
-  subvolumeGroupPins,
 } from "../../ceph/commands/subvolume-groups.ts";
 import { mayHaveProfile } from "../../csi/configure/ensure-client-profile.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
@@ -178,14 +177,15 @@ async function adjust(
   return undefined;
 }
 
-/** Sets each pin that differs: Ceph keeps a former one next to a new one of another type. */
+/**
+ * Sets all pins, because Ceph keeps a former one next to a new one of another type. Only a mount
+ * could read them first. A mount that is killed leaves a session, for which the next MDS waits 45 s.
+ */
 async function ensurePins({ object }: World, { ceph }: Act): Promise<string> {
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const wanted = pinsOf(object);
-  const found = await subvolumeGroupPins(ceph, filesystemName, name);
   for (const type of ["export", "distributed", "random"] as const)
-    if (found[type] !== wanted[type])
-      await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] });
+    await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] });
   return sayPins(wanted);
 }

@@ -76,6 +76,15 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     await world.kube.delete(CephFilesystemSubVolumeGroup, { namespace, name });
     await world.settle();
   };
+  const plan = () =>
+    makePlan({
+      kube: world.kube,
+      connector: world.ceph,
+      now: world.clock.now(),
+      random: (count) => new Uint8Array(count),
+      operatorNamespace: namespace,
+      deviceIntervalMs: 0,
+    });
   const admin = (prefix: string, more: object) =>
     world.ceph.admin().command({ prefix, vol_name: "myfs", ...more });
 
@@ -140,15 +149,7 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     await admin("fs subvolumegroup resize", { group_name: "free", new_size: String(GiB) });
     const named = expect.stringMatching(/quota of group free .* set spec\.quota: 1073741824$/);
 
-    const plan = await makePlan({
-      kube: world.kube,
-      connector: world.ceph,
-      now: world.clock.now(),
-      random: (count) => new Uint8Array(count),
-      operatorNamespace: namespace,
-      deviceIntervalMs: 0,
-    });
-    expect(plan.warnings).toEqual([named]);
+    expect((await plan()).warnings).toEqual([named]);
     expect(groups()?.get("free")?.quota).toBe(GiB);
 
     await world.settle();
@@ -156,6 +157,32 @@ describe("a CephFilesystemSubVolumeGroup", () => {
     expect(world.events().filter(({ reason }) => reason === "SettingRemoved")).toMatchObject([
       { message: named },
     ]);
+  });
+
+  test("is checked without a client of CephFS, whose session a kill could leave behind", async () => {
+    const targets = new Set<string>();
+    world.ceph.intercept(({ prefix }, _when, { target = "mon" }) => {
+      if (prefix.startsWith("fs ")) targets.add(target);
+    });
+
+    await world.reconcileOthers();
+
+    expect([...targets].sort()).toEqual(["mgr", "mon"]);
+  });
+
+  test("has pins in a plan only if its pinning has changed", async () => {
+    expect((await plan()).commands).toEqual([]);
+
+    const spec = { pinning: { export: 0 } };
+    await world.kube.mergePatch(
+      CephFilesystemSubVolumeGroup,
+      { namespace, name: "team" },
+      { spec },
+    );
+
+    expect((await plan()).commands).toContainEqual(
+      expect.objectContaining({ pin_type: "export", pin_setting: "0" }),
+    );
   });
 
   test("has only the pin of its spec, whoever set another one", async () => {

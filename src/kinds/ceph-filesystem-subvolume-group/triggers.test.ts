@@ -72,7 +72,7 @@ test("at rest, the operator starts no program and asks the mgr about no group", 
 
   expect(notReady(world, CephObjectStore, "store")).toBeUndefined();
   expect(asked).toContain("fs dump");
-  const expensive = /^(radosgw-admin|rados |rbd |fs pin get|fs subvolume|fs volume)/;
+  const expensive = /^(radosgw-admin|rados |rbd |fs subvolume|fs volume)/;
   expect([...asked].filter((prefix) => expensive.test(prefix))).toEqual([]);
 });
 

@@ -1,6 +1,5 @@
 import { CephError } from "../../ceph/ceph-error.ts";
 import { pgState } from "../state/placement-groups.ts";
-import { isServed } from "../state/sim-filesystem.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
 import { holdsWrites } from "../state/sim-space.ts";
 import { addReplicatedRule } from "./crush-handlers.ts";
@@ -97,18 +96,6 @@ export const clientHandlers: Readonly<SimHandlers> = {
       if (id === zone?.realm_id) realmData?.delete(name);
     return true;
   }),
-  "fs pin get": (call) => {
-    const { state, command } = call;
-    const filesystem = state.fsMap.filesystems.get(text(call, "vol_name"));
-    if (filesystem === undefined)
-      throw refuse(call, "ENOENT", "error in mount: No such file or directory [Errno 2]");
-    if (!isServed(state.fsMap, filesystem.name))
-      throw new CephError("timedOut", command.prefix, "no MDS serves the file system");
-    const group = filesystem.groups.get(text(call, "path").replace("/volumes/", ""));
-    if (group === undefined)
-      throw refuse(call, "ENOENT", "error in getxattr: No such file or directory [Errno 2]");
-    return group.pins;
-  },
 };
 
 /** The tasks of the mgr's module rbd_support. Here they end at once. */

@@ -213,16 +213,9 @@ describe("subvolume groups of the simulated Ceph", () => {
     expect(await groups.subvolumeGroup(ceph, "myfs", "csi")).toMatchObject({
       bytes_quota: "infinite",
     });
-    await groups.pinSubvolumeGroup(ceph, "myfs", "csi", { type: "distributed", setting: 1 });
-    await groups.pinSubvolumeGroup(ceph, "myfs", "csi", { type: "export", setting: 0 });
-    expect(await groups.subvolumeGroupPins(ceph, "myfs", "csi")).toEqual({
-      export: 0,
-      distributed: 1,
-      random: 0,
-    });
-    await expect(groups.subvolumeGroupPins(ceph, "myfs", "none")).rejects.toMatchObject({
-      code: "ENOENT",
-    });
+    await expect(
+      groups.pinSubvolumeGroup(ceph, "myfs", "none", { type: "export", setting: 0 }),
+    ).rejects.toMatchObject({ code: "ENOENT" });
     await expect(
       groups.createSubvolumeGroup(ceph, "myfs", "other", { pool_layout: "nopool" }),
     ).rejects.toMatchObject({ code: "EINVAL" });

@@ -1,4 +1,4 @@
-import { type CephCall, type CephRefusal, client, mgr, mon } from "./ceph-refusal.ts";
+import { type CephCall, type CephRefusal, mgr, mon } from "./ceph-refusal.ts";
 import { deletePool } from "./stage.ts";
 
 const make = (fs_name: string, metadata: string, data: string): CephCall =>
@@ -318,11 +318,6 @@ const removing: readonly CephRefusal[] = [
     says: "ENOENT",
     names: "nowhere",
     only: "20.2.4",
-  },
-  {
-    name: "the pins of a group of a file system that is not there",
-    call: client("fs pin get", { vol_name: "nowhere", path: "/volumes/csi" }),
-    says: "ENOENT",
   },
 ];
 

@@ -1,4 +1,5 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystemSubVolumeGroup } from "../../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import { ClientProfile } from "../../../api/shared/client-profile.ts";
 import type { CephCommand, CephConnector } from "../../../ceph/ceph.ts";
@@ -46,6 +47,7 @@ import { clusterWarnings } from "./cluster-warnings.ts";
 import { type FieldChange, fieldChanges } from "./field-changes.ts";
 import { createPlanningCeph, hidden } from "./planning-ceph.ts";
 import { readOnce } from "./read-once.ts";
+import { withoutRepeatedPins } from "./repeated-pins.ts";
 import { type Restart, restartPods } from "./restart-pods.ts";
 
 /** What the operator would do to one object. */
@@ -130,6 +132,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   const store = createKubeStore({ now: () => clock.now(), from: before });
   const clock = createVirtualClock(options.now);
   const typed = typedStore(store);
+  const groups = typed.list(CephFilesystemSubVolumeGroup);
   const touched = new Set<string>();
   store.subscribe((resource, { object }) => void touched.add(idOf(resource, object)));
   const ceph = createPlanningCeph(options.connector);
@@ -172,7 +175,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
   return {
     irreversible: [...irreversible],
     objects: changesOf({ first: before.objects, later: copiedLater }, store, [...touched]),
-    commands: ceph.commands(),
+    commands: withoutRepeatedPins(ceph.commands(), groups),
     restarts,
     unknown: typed
       .list(Job)

@@ -13,7 +13,7 @@ import {
   setErasureCodeProfile,
 } from "./erasure-code.ts";
 import { muteHealth, unmuteHealth } from "./health.ts";
-import { disableMgrModule, enableMgrModule, failMgr, mgrDump, mgrModules, mgrStat } from "./mgr.ts";
+import { disableMgrModule, enableMgrModule, mgrDump, mgrModules, mgrStat } from "./mgr.ts";
 import { monDump, monOkToStop, quorumStatus, removeMon } from "./mon.ts";
 import { omapKeys } from "./object.ts";
 import * as osd from "./osd.ts";
@@ -219,7 +219,6 @@ describe("commands are sent in Ceph's format", () => {
       { prefix: "config rm", who: "global", name: "a" },
     ],
     ["mgr stat", mgrStat, { prefix: "mgr stat" }],
-    ["mgr fail", (c) => failMgr(c, "a"), { prefix: "mgr fail", who: "a" }],
     ["mgr dump", mgrDump, { prefix: "mgr dump" }],
     ["mgr module ls", mgrModules, { prefix: "mgr module ls" }],
     [

@@ -73,14 +73,6 @@ export async function sinceMgrChange(ceph: Ceph, now: number): Promise<number> {
   return now - (parseStamp((await mgrDump(ceph)).active_change) ?? 0);
 }
 
-/**
- * Removes a mgr from the map. If it was active, the MDSs drop it as a client, and a standby takes
- * over. An unknown name is no error.
- */
-export async function failMgr(ceph: Ceph, who: string): Promise<void> {
-  await ceph.command({ prefix: "mgr fail", who });
-}
-
 /** The answer is long (every module with its options): prefer `mgrStat` if that is enough. */
 export function mgrDump(ceph: Ceph): Promise<MgrMap> {
   return ceph.command({ prefix: "mgr dump" });

@@ -1,5 +1,4 @@
 import { expect, test } from "@jest/globals";
-import { cordon } from "../../../test/support/drain-node.ts";
 import {
   claimTemplate,
   type GivenSet,
@@ -11,9 +10,8 @@ import {
   withSet,
 } from "../../../test/support/osd-world.ts";
 import { serviceMonitorDefinition } from "../../../test/support/service-monitor-definition.ts";
-import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
+import type { TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
-import { failMgr, mgrStat } from "../../ceph/commands/mgr.ts";
 import {
   asStored,
   CustomResourceDefinition,
@@ -21,10 +19,8 @@ import {
   type Kind,
   type Kube,
   PersistentVolumeClaim,
-  Pod,
 } from "../../kube/index.ts";
 import { createReconciler } from "../../reconcile/create-reconciler.ts";
-import { typedStore } from "../../simkube/controllers/sim-kinds.ts";
 import { clusterKind } from "./kind.ts";
 import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { claimLabels } from "./storage/osd-claims.ts";
@@ -126,20 +122,4 @@ test("a ServiceMonitor that the cache lacks is removed with monitoring", async (
   await stalePass();
 
   expect(await world.names(ServiceMonitor)).toEqual([]);
-});
-
-test("a mgr whose next Pod the cache lacks stays active", async () => {
-  const world = await createSettledWorld({
-    devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
-  });
-  const [pod] = await world.kube.list(Pod, { labels: { mgr: "b" } });
-  await world.kube.delete(Pod, { namespace, name: pod?.metadata.name ?? "" });
-  const stalePass = await freeze(world, Pod);
-  await world.clock.advance(60_000);
-  await failMgr(world.ceph.admin(), "a");
-  cordon(typedStore(world.sim.store), "node3", true);
-
-  await stalePass();
-
-  expect(await mgrStat(world.ceph.admin())).toMatchObject({ active_name: "b", num_standby: 1 });
 });

@@ -106,11 +106,6 @@ export const nodeWorkloads: readonly Workload[] = [
   },
   {
     name: "drain-the-node-of-the-active-mgr",
-    mayLack: {
-      under: /^write:(kill|hang|pause|apiRestart|stale)|^watch:(late|freeze):|:slow:|^down:1$/,
-      why: "an operator that is late finds that the mons have replaced the mgr themselves",
-      what: /^ceph mgr fail who=a$/,
-    },
     restForMs,
     from: clusterOf(),
     act: (world) => maintain(world, "node1", 2),

@@ -104,6 +104,7 @@ export function mgrDeployment(
       ],
       env: [
         { name: "MGR_ID", value: id },
+        ...(spec.mgr.count > 1 ? [{ name: "HAS_PEERS", value: "true" }] : []),
         {
           name: "CEPH_ARGS",
           value: "--mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring",

@@ -1,6 +1,6 @@
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../../ceph/commands/auth.ts";
-import { failMgr, mgrMetadata, mgrStat, sinceMgrChange } from "../../../ceph/commands/mgr.ts";
+import { mgrMetadata, mgrStat, sinceMgrChange } from "../../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../../ceph/daemon-letters.ts";
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { commitBeforeStart } from "../../../daemons/key-rotation.ts";
@@ -15,7 +15,6 @@ import { Deployment, deleteStored, keyOf, Pod, Secret } from "../../../kube/inde
 import { hasServed } from "../../../reconcile/health/spare-daemons.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
-import { closedNodes } from "../pass/closure.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";
 import {
@@ -55,11 +54,7 @@ export async function ensureMgrs(
   const { context, image, plan } = input.daemons;
   const { count } = context.spec.mgr;
   const ids = Array.from({ length: count }, (_, index) => daemonLetters(index));
-  const { available, standbys, active } = await replaceEvicted(
-    world,
-    act,
-    await rolesOf(world, act, count),
-  );
+  const { available, standbys, active } = await rolesOf(world, act, count);
   const running = (available ? 1 : 0) + standbys;
   const rollout = await rollOut<"noStandby">(
     world,
@@ -155,52 +150,19 @@ async function rolesOf(world: World, act: Act, count: number): Promise<Roles> {
   return { available, standbys: world.ceph?.status.mgrmap.num_standbys ?? 0, active };
 }
 
-/** Whether a standby could take over now. A standby's former process does not count. */
+/** Whether a standby is free to take over now. A standby's former process does not count. */
 async function hasStandby(
   world: World,
   act: Act,
   { active, standbys }: Pick<Roles, "active" | "standbys">,
 ): Promise<boolean> {
   if (standbys === 0) return false;
+  // the mons still list an active mgr whose Pod ends, although it is about to hand over
+  const ofActive = podsOf(world).filter(({ metadata }) => metadata.labels?.["mgr"] === active);
+  const isLeaving = ofActive.length > 0 && ofActive.every((pod) => runningSince(pod) === undefined);
+  if (isLeaving) return false;
   const replaced = replacedMgrs(await mgrMetadata(act.ceph), podsOf(world));
   return standbys > replaced.filter((name) => name !== active).length;
-}
-
-/**
- * Lets a standby take over from an active mgr that a drain has evicted. A mgr ends without telling
- * the mons, which then wait up to 30 s for it. So does an MDS that takes over in the same drain,
- * because the mgr is one of its clients. Returns the roles afterwards.
- */
-async function replaceEvicted(world: World, act: Act, roles: Roles): Promise<Roles> {
-  const { active, standbys } = roles;
-  if (active === undefined || standbys === 0) return roles;
-  const isOurs =
-    world.deployments.some(({ metadata }) => metadata.name === names.mgr(active)) &&
-    !world.unmanaged.has(`mgr.${active}`);
-  if (
-    !isOurs ||
-    !hasOnlyStandbys(podsOf(world), active) ||
-    closedNodes(world.nodes, world.deployments).size === 0
-  )
-    return roles;
-  // its next Pod may already be the active mgr
-  const pods = await act.live.list(Pod, {
-    namespace: world.context.namespace,
-    labels: { app: apps.mgr },
-  });
-  if (!hasOnlyStandbys(pods, active)) return roles;
-  await failMgr(act.ceph, active);
-  act.log.info("mgr failed over", { daemon: `mgr.${active}` });
-  // the successor is no standby any more, and serves only once it has loaded its modules
-  return { available: false, standbys: standbys - 1, active: undefined };
-}
-
-/** Whether no Pod of the active mgr runs, while that of another one is ready. */
-function hasOnlyStandbys(pods: readonly Pod[], active: string): boolean {
-  const { own = [], other = [] } = Object.groupBy(pods, ({ metadata }) =>
-    metadata.labels?.["mgr"] === active ? "own" : "other",
-  );
-  return own.every((pod) => runningSince(pod) === undefined) && other.some(isReady);
 }
 
 function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome {

@@ -23,6 +23,7 @@ const shared: readonly string[] = [
   "budgetOf",
   "clusterSecret",
   "daemonDeployment",
+  "keepingUsersSecurity",
   "rookSecret",
   "serverService",
   "withContainers",

@@ -20,7 +20,7 @@ export interface Restarts {
 /**
  * Watches the Pods that come from now on: each daemon starts once at most, in the order of an
  * update, and crash collectors come last. `monsTwice`: the mons also move to another port, which
- * restarts them once more. `only`: no daemon of another type starts, and no crash collector.
+ * restarts them once more. `only`: no daemon of another type starts.
  */
 export function watchRestarts(
   { sim }: Pick<CrashWorld, "sim">,
@@ -40,7 +40,8 @@ export function watchRestarts(
     const most = monsTwice && now.name.startsWith("mon.") ? 2 : 1;
     if (ofCluster.filter(({ name }) => name === now.name).length >= most)
       problems.push(`${now.name} was restarted more than ${most === 1 ? "once" : "twice"}`);
-    if (only?.some((each) => now.name.startsWith(`${each}.`)) === false)
+    const isDaemon = Number.isFinite(now.turn);
+    if (isDaemon && only?.some((each) => now.name.startsWith(`${each}.`)) === false)
       problems.push(`${now.name} was restarted needlessly`);
     started.push(now);
   });

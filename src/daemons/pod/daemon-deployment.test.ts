@@ -110,7 +110,12 @@ test.each([
   [
     "with options of SELinux",
     { privileged: false, seLinuxOptions: { type: "spc_t" } },
-    { privileged: false, seLinuxOptions: { type: "spc_t" } },
+    {
+      privileged: false,
+      seLinuxOptions: { type: "spc_t" },
+      allowPrivilegeEscalation: false,
+      seccompProfile: { type: "RuntimeDefault" },
+    },
   ],
 ])("a daemon is %s where the operator's settings say so", (_how, hostAccess, expected) => {
   const { spec } = daemonDeployment(

@@ -22,6 +22,7 @@ import {
   type ProbeChanges,
   probesOf,
   templateOf,
+  unconfinedSecurity,
 } from "./pod-parts.ts";
 
 /** The parts of a Deployment that differ between daemons. */
@@ -114,7 +115,8 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
     env = [],
     lifecycle,
     ports,
-    securityContext = daemonSecurity,
+    // Kubernetes refuses a privileged container that forbids escalation
+    securityContext = context.hostAccess?.privileged ? unconfinedSecurity : daemonSecurity,
     volumeMounts = [],
   } = container;
   return {

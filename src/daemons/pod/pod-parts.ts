@@ -228,14 +228,21 @@ export function keyringVolume(
   };
 }
 
-/**
- * Security context of a daemon that starts as root to take ownership of its directories and then
- * switches to user `ceph`.
- */
-export const daemonSecurity: Readonly<NonNullable<Container["securityContext"]>> = {
+/** A security context without seccomp and the ban on escalation, as privileged Pods need it. */
+export const unconfinedSecurity: Readonly<NonNullable<Container["securityContext"]>> = {
   privileged: false,
   readOnlyRootFilesystem: false,
   capabilities: { drop: ["NET_RAW"] },
+};
+
+/**
+ * Security context of an unprivileged container. A daemon starts as root to take ownership of its
+ * directories and then switches to user `ceph`, which needs no escalation.
+ */
+export const daemonSecurity: Readonly<NonNullable<Container["securityContext"]>> = {
+  ...unconfinedSecurity,
+  allowPrivilegeEscalation: false,
+  seccompProfile: { type: "RuntimeDefault" },
 };
 
 interface ProbeSettings {

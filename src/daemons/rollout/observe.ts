@@ -4,6 +4,7 @@ import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
 import { named } from "../lookups.ts";
 import { isReady, isRolling, isSettled } from "../pod/pods.ts";
+import { keepingUsersSecurity } from "../pod/users-security.ts";
 import type { DaemonState } from "./decide.ts";
 import { type Lack, lackOf } from "./lack.ts";
 
@@ -23,10 +24,11 @@ export interface BuiltDaemon {
 /** Compares a daemon's wanted Deployment with the one of its name. */
 export function compared(
   daemon: string,
-  wanted: Named<Deployment>,
+  built: Named<Deployment>,
   deployments: readonly Stored<Deployment>[],
 ): BuiltDaemon {
-  const [found] = named(deployments, wanted.metadata.name);
+  const [found] = named(deployments, built.metadata.name);
+  const wanted = keepingUsersSecurity(built, found);
   const lacks = lackOf(wanted, found);
   return {
     daemon,

@@ -17,7 +17,7 @@ import {
   serverService,
   withContainers,
 } from "../../daemons/pod/other-program.ts";
-import { keyringVolume } from "../../daemons/pod/pod-parts.ts";
+import { keyringVolume, unconfinedSecurity } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, isDnsLabel, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import { nfsType, userIdOf } from "./daemon-type.ts";
@@ -121,6 +121,8 @@ export function nfsDeployment(
         ...security.env,
       ],
       ports: containerPorts({ nfs: port }),
+      // NFS-Ganesha is not known to start reliably under seccomp
+      securityContext: unconfinedSecurity,
       volumeMounts: [key.mount, ...security.mounts],
     },
     volumes: [key.volume, ...security.volumes],

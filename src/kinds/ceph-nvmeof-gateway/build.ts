@@ -15,7 +15,7 @@ import {
   serverService,
   withContainers,
 } from "../../daemons/pod/other-program.ts";
-import { configVolume, keyringVolume } from "../../daemons/pod/pod-parts.ts";
+import { configVolume, keyringVolume, unconfinedSecurity } from "../../daemons/pod/pod-parts.ts";
 import { type Deployment, escapeReferences, type Named, type Service } from "../../kube/index.ts";
 import type { ChildDaemons } from "../../reconcile/daemons/child-daemons.ts";
 import configureScript from "./configure.sh";
@@ -87,7 +87,10 @@ export function gatewayDeployment(
     ...movablePod(spec, { ...appLabels(nvmeofApp, context.namespace), ...gateways.labels(object) }),
     probes: {},
     script: configureScript,
-    container: { volumeMounts: [key.mount, { name: confVolume, mountPath: "/run/nvmeof" }] },
+    container: {
+      securityContext: unconfinedSecurity,
+      volumeMounts: [key.mount, { name: confVolume, mountPath: "/run/nvmeof" }],
+    },
     volumes: [key.volume, { name: confVolume, emptyDir: {} }],
   });
   return withContainers(deployment, (usual) => {

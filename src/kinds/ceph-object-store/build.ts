@@ -27,6 +27,7 @@ import {
   imageOf,
   keyringVolume,
   lastMessage,
+  unconfinedSecurity,
 } from "../../daemons/pod/pod-parts.ts";
 import {
   type Affinity,
@@ -148,7 +149,7 @@ export function rgwDeployment(
   });
   const sidecars = gateway.opsLogSidecar ? [opsLog(context, image, gateway.opsLogSidecar)] : [];
   return withContainers(deployment, (usual) => ({
-    containers: [{ ...usual, ...servingOf(store, hostNetwork) }, ...sidecars],
+    containers: [{ ...usual, ...servingOf(store, hostNetwork, majorOf(image)) }, ...sidecars],
   }));
 }
 
@@ -227,6 +228,7 @@ function commandOf(
 function servingOf(
   store: CephObjectStore,
   hostNetwork: boolean,
+  major: number,
 ): Pick<Container, "startupProbe" | "readinessProbe" | "lifecycle"> {
   const { http, https } = listenPorts(store, hostNetwork);
   const url = http === undefined ? `https://localhost:${https}/` : `http://localhost:${http}/`;
@@ -259,12 +261,14 @@ function servingOf(
   const ports = [http, https].flatMap(
     (port) => port?.toString(16).toUpperCase().padStart(4, "0") ?? [],
   );
+  // From Ceph 20 on, an RGW finishes its running requests itself (rgw_graceful_stop). It only has to
+  // stay until Services send it no new connections.
+  const drain =
+    major >= 20 ? ["sleep", "5"] : ["/bin/bash", "-c", drainScript, "drain", ports.join("|")];
   return {
     ...(startupProbe && { startupProbe }),
     ...(readinessProbe && { readinessProbe }),
-    lifecycle: {
-      preStop: { exec: { command: ["/bin/bash", "-c", drainScript, "drain", ports.join("|")] } },
-    },
+    lifecycle: { preStop: { exec: { command: drain } } },
   };
 }
 
@@ -280,7 +284,7 @@ function opsLog(
     ...imageOf(context, image),
     command: ["/bin/bash", "-c", opsLogScript, "ops-log", opsLogFile],
     ...lastMessage,
-    securityContext: daemonSecurity,
+    securityContext: context.hostAccess?.privileged ? unconfinedSecurity : daemonSecurity,
     volumeMounts: [opsLogMount],
     ...(resources && Object.keys(resources).length > 0 ? { resources } : {}),
   };

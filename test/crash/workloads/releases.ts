@@ -18,7 +18,7 @@ import type { Workload } from "../workload.ts";
 
 /** The types of daemons that the manual says restart in the update from a release. */
 const restartedTypes: Readonly<Record<string, readonly string[]>> = {
-  a4ed5eb9: ["mon", "mgr", "osd", "mds", "rgw", "nfs", "rbd-mirror", "fs-mirror"],
+  e7e7b783: ["mon", "mgr", "mds", "rgw", "rbd-mirror", "fs-mirror"],
 };
 
 /**

@@ -41,6 +41,16 @@ export const objects: BuiltObjects = {
     servedZone,
     image,
   ),
+  "rgw-deployment-before-ceph-20": built(
+    rgwDeployment,
+    contextOf(plain, store),
+    store,
+    servedZone,
+    {
+      image: "quay.io/ceph/ceph:v19.2.3",
+      label: "19.2.3-0",
+    },
+  ),
   "rgw-service": built(rgwService, contextOf(plain, store), store, undefined),
   "rgw-budget": built(rgwBudget, contextOf(plain, store), richStore),
   "rgw-admin-secret": built(adminOpsSecret, contextOf(plain, store), store, {

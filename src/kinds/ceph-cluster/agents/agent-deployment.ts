@@ -21,7 +21,7 @@ export interface AgentParts {
   readonly hostNetwork?: boolean;
   readonly container: Pick<
     Container,
-    "name" | "command" | "args" | "env" | "ports" | "volumeMounts"
+    "name" | "command" | "args" | "env" | "ports" | "securityContext" | "volumeMounts"
   >;
   readonly volumes: readonly Volume[];
 }
@@ -50,6 +50,9 @@ export function agentDeployment(
   const ofNode = { node_name: nodeName, "kubernetes.io/hostname": hostname };
   const labels = { ...appLabels(app, context.namespace), ...ofNode };
   const { name, command, args, env, ports, volumeMounts } = container;
+  // Kubernetes refuses a privileged container that forbids escalation
+  const own = context.hostAccess?.privileged ? undefined : container.securityContext;
+  const securityContext = context.hostAccess ? withHostAccess(context, own ?? {}) : own;
   const settings = settingsOf(context, component);
   return {
     apiVersion: "apps/v1",
@@ -83,7 +86,7 @@ export function agentDeployment(
               env: [imageEnv(image.image), ...(env ?? [])],
               ...(ports ? { ports } : {}),
               ...lastMessage,
-              ...(context.hostAccess ? { securityContext: withHostAccess(context, {}) } : {}),
+              ...(securityContext ? { securityContext } : {}),
               ...(volumeMounts ? { volumeMounts } : {}),
               ...(settings.resources ? { resources: settings.resources } : {}),
             },

@@ -1,5 +1,11 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
-import { configVolume, hostFolder, keyringVolume, monEnv } from "../../../daemons/pod/pod-parts.ts";
+import {
+  configVolume,
+  daemonSecurity,
+  hostFolder,
+  keyringVolume,
+  monEnv,
+} from "../../../daemons/pod/pod-parts.ts";
 import type { Deployment, Named } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
@@ -38,6 +44,7 @@ export function crashCollector(context: DaemonContext, place: AgentPlace): Named
     component: "crashcollector",
     container: {
       name: "ceph-crash",
+      securityContext: daemonSecurity,
       // without a name, it first tries a user that does not exist
       command: [
         "/bin/bash",

@@ -11,6 +11,7 @@ import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { isReady, isSettled, readySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { keepingUsersSecurity } from "../../../daemons/pod/users-security.ts";
 import { blockedRestarts } from "../../../daemons/rollout/blocked-restarts.ts";
 import {
   Deployment,
@@ -90,7 +91,11 @@ export async function ensureAgents(
       image: imageToRun(found),
       tolerations,
     };
-    return { hostname, found, deployment: agent.build(context, place) };
+    return {
+      hostname,
+      found,
+      deployment: keepingUsersSecurity(agent.build(context, place), found),
+    };
   });
   const keep = new Set(wanted.map(nameOn));
   const [{ first, refusals, kept, restarted }] = await Promise.all([

@@ -7,10 +7,10 @@ import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import {
   bindFlags,
   connectionFlags,
-  daemonSecurity,
   hostFolder,
   loggingFlags,
   rangeFlags,
+  unconfinedSecurity,
 } from "../../../daemons/pod/pod-parts.ts";
 import {
   type ConfigMap,
@@ -103,7 +103,7 @@ export function osdDeployment(
         ...(restHours > 0 ? [{ name: "ROOK_OSD_RESTART_INTERVAL", value: String(restHours) }] : []),
       ],
       // the device belongs to the node
-      securityContext: { ...daemonSecurity, privileged: true, runAsUser: 0 },
+      securityContext: { ...unconfinedSecurity, privileged: true, runAsUser: 0 },
       volumeMounts: [
         osdFolder,
         { name: "devices", mountPath: "/dev" },

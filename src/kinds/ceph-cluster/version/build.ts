@@ -3,7 +3,7 @@ import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
-import { imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
+import { daemonSecurity, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
 import type { Affinity, Job, Named } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
@@ -80,6 +80,7 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
               command: ["/bin/bash", "-c", versionScript],
               env: [imageEnv(context.spec.image)],
               ...lastMessage,
+              securityContext: daemonSecurity,
               ...(resources && { resources }),
             },
           ],

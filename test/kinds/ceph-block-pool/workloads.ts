@@ -2,6 +2,7 @@ import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { SimPool } from "../../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
+import { smallCluster } from "../../crash/small-cluster.ts";
 import { setClusterSpec } from "../../crash/user-acts.ts";
 import { notReady, removeCluster, type Workload } from "../../crash/workload.ts";
 
@@ -74,7 +75,10 @@ const pairs: Spec = {
   replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" },
 };
 
-/** A pool with data goes from one copy to three. */
+/**
+ * A pool with data goes from one copy to three. Its cluster has no budgets, because these follow a
+ * pool's new size only in the CephCluster's next pass.
+ */
 const growth = (name: string, from: CephCluster): Workload => ({
   name,
   from,
@@ -145,10 +149,10 @@ export const workloads: readonly Workload[] = [
         "the pool has its old size",
       ),
   },
-  growth("add-copies-to-pool", clusterOf()),
+  growth("add-copies-to-pool", smallCluster()),
   growth(
     "add-copies-with-default-min-size",
-    clusterOf({ cephConfig: { global: { osd_pool_default_min_size: "2" } } }),
+    smallCluster({ cephConfig: { global: { osd_pool_default_min_size: "2" } } }),
   ),
   {
     name: "move-pool",

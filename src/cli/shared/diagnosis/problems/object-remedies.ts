@@ -207,6 +207,8 @@ function stallOf(
   if (object === cluster && isWiping) return undefined;
   // the operator gives this reason only while the number of objects falls
   if (reason === "PurgingBucket") return undefined;
+  const isCopying = states.some((each) => /backfill(ing|_wait)|recover(ing|y_wait)/.test(each));
+  if (reason === "AddingCopies" && isCopying) return undefined;
   // the daemons of all kinds are updated in one order
   const hasDaemons = (definition.daemonTypes ?? []).length > 0;
   if (hasDaemons && hasDrainedDaemons(seen)) return undefined;

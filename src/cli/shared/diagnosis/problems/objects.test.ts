@@ -423,3 +423,20 @@ describe("with Rook's operator, jackdaw status", () => {
     expect((await look()).problems[0]?.summary).toMatch(/^osd\.1 on \S+ is scaled to 0/);
   });
 });
+
+test("a pool that gets more copies is progress for as long as its backfill takes", async () => {
+  const { world, kube, after } = await statusScene();
+  const resize = (size: number) =>
+    kube.mergePatch(CephBlockPool, keyOf("images"), {
+      spec: { replicated: { size, requireSafeReplicaSize: false } },
+    });
+  await resize(1);
+  await world.settle();
+  world.ceph.setPace({ backfillMs: 86_400_000 });
+  await resize(3);
+
+  const codes = codesOf(await after(1800, 600));
+
+  expect(codes).toContain("progress AddingCopies");
+  expect(codes.filter((each) => !each.startsWith("progress"))).toEqual([]);
+});

@@ -118,6 +118,12 @@ const pools: readonly Remedy[] = [
 const isActive = "until ceph fs get myfs | grep -q up:active; do sleep 1; done; ceph fs get myfs";
 
 const filesystems: readonly Remedy[] = [
+  {
+    command: "ceph fs set myfs refuse_standby_for_another_fs false",
+    before: "ceph fs set myfs refuse_standby_for_another_fs true",
+    after: "ceph fs get myfs -f json",
+    prints: /"refuse_standby_for_another_fs":false/,
+  },
   { command: "ceph fs status", prints: /active\S* +myfs-/ },
   { command: "ceph mds metadata", prints: /"name": "myfs-a"/ },
   { command: "ceph tell mds.FILESYSTEM:0 damage ls", prints: /^\[\]$/m },

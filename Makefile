@@ -65,7 +65,7 @@ dist/main.mjs: node_modules/.package-lock.json tools/build.mjs tools/sbom.mjs $(
 manifests: install ## generates the CRDs and CSI drivers in manifests/, files in charts/, and docs/reference/
 	npm run --silent manifests
 
-crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/properties/*.ts test/crash/releases/*.ts test/crash/*.mjs)
+crash_sources = $(wildcard test/crash/*.ts test/crash/workloads/*.ts test/crash/properties/*.ts test/crash/releases/*.ts test/crash/*.mjs test/kinds/*/*.ts)
 # from the commit's code, so that a rebase or an edit of a page runs the same plans
 turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | cut -d' ' -f1)
 # the day on which the commit was written, so that an edit cannot replace a share that has failed

@@ -4,6 +4,7 @@ import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { configDump, configSet } from "../../ceph/commands/config.ts";
+import { setPool } from "../../ceph/commands/pool.ts";
 import { commitPeriod, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { gatewayRefusal } from "../../ceph/gateway/gateway.ts";
 import { Deployment, Secret, Service } from "../../kube/index.ts";
@@ -295,12 +296,13 @@ describe("the pools of a CephObjectStore", () => {
     await remove();
     expect(await obstacle()).toContain("zones that use its pools: [guest]");
 
-    // three copies on one node make .rgw.root inactive
+    // three copies on one node make .rgw.root inactive, so the operator itself stops at two
     const annotations = { "rook.io/force-deletion": "true" };
     await world.kube.mergePatch(CephObjectStore, key, {
       metadata: { annotations },
       spec: { metadataPool: { replicated: { size: 3 } } },
     });
+    await setPool(world.ceph.admin(), ".rgw.root", "size", "3");
     await world.settle();
     expect(await obstacle()).toContain("(placement groups of .rgw.root are inactive): [guest]");
     expect(pools()).toContain("it.rgw.buckets.data");

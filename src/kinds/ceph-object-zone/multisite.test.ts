@@ -18,6 +18,7 @@ import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.t
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-object-zone-group.ts";
 import { configSet } from "../../ceph/commands/config.ts";
+import { setPool } from "../../ceph/commands/pool.ts";
 import { radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import {
   Deployment,
@@ -440,6 +441,7 @@ describe("the store of a zone", () => {
   });
 
   test("names the pool that keeps it from reading its zone", async () => {
+    await setPool(world.ceph.admin(), ".rgw.root", "size", "3");
     await patch(west.zone, { spec: { metadataPool: { replicated: { size: 3 } } } });
     expect(await said(west.store)).toMatch(
       /^WaitingForZone: .*placement groups of pool .rgw.root are inactive/,

@@ -87,7 +87,8 @@ const growth = (name: string, from: CephCluster): Workload => ({
     world.sim.ceph.setPace({ backfillMs: 60_000 });
     change(world, plain);
   },
-  restForMs: 70_000,
+  restForMs: 130_000,
+  onlyCephTells: "that the backfill has ended",
   wants: (world) =>
     isSo(
       world,

@@ -344,10 +344,15 @@ function fillAfter(model: Model, hitSpreads: HitSpreads, lost: ReadonlySet<Disk>
   const refusing = takers.filter(({ ratio }) => ratio > model.backfillRatio);
   const mayRefuse = takers.some(({ ratio, margin }) => ratio + margin >= model.backfillRatio);
   const willRefuse = takers.some(({ ratio, margin }) => ratio - margin > model.backfillRatio);
+  // chance decides which OSD gets a PG, but not how much all of them get together
+  const spareBytes = sumOf(
+    takers,
+    ({ disk, ratio }) => disk.size * (model.backfillRatio + closeness.least - ratio),
+  );
   const top = highest(refusing.length > 0 ? refusing : after, ({ ratio }) => ratio);
   return {
     isTooFull: refusing.length > 0,
-    isClose: mayRefuse && !willRefuse,
+    isClose: mayRefuse && !willRefuse && spareBytes >= 0,
     fullest: top && { osd: top.disk.id, host: top.disk.host, ratio: top.ratio },
   };
 }

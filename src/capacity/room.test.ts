@@ -183,3 +183,12 @@ test("a pool that the autoscaler skips has only the room of its few PGs", async 
   expect(await ifScaling([])).toMatchObject([{ room: 95, type: "osd", fewPgs: 1 }]);
   expect(await ifScaling(pools)).toEqual([{ room: 190, type: "disks" }]);
 });
+
+test("a pool of metadata does not stand for the erasure coded pool with the data", () => {
+  const facts = spaceFacts(even, [
+    { pool_name: "buckets", dataChunks: 2, stored: 20 },
+    { pool_name: "index", stored: 0.2 },
+  ]);
+
+  expect(roomOf(facts).groups.map(tightestPool)).toMatchObject([{ name: "buckets" }]);
+});

@@ -112,11 +112,13 @@ export function estimateRoom(facts: RoomFacts, { layouts }: Layouts): Room {
 /**
  * The pool whose room stands for its group: the one with the least. Of pools with the same
  * protection only the one that stores most counts, and a pool with a quota only if there is no
- * other.
+ * other. A pool with less than a tenth of the largest one's data, such as an index, does not count.
  */
 export function tightestPool({ pools }: PoolGroup): PoolRoom | undefined {
   const onDisks = pools.filter(({ limit }) => !isQuota(limit));
-  const alike = Map.groupBy(onDisks, ({ size, dataChunks }) => `${size}/${dataChunks}`);
+  const mostBytes = onDisks[0]?.storedBytes ?? 0;
+  const inUse = onDisks.filter(({ storedBytes }) => storedBytes >= mostBytes / 10);
+  const alike = Map.groupBy(inUse, ({ size, dataChunks }) => `${size}/${dataChunks}`);
   const largest = [...alike.values()].flatMap(([first]) => first ?? []);
   return highest(largest, ({ roomBytes }) => -roomBytes) ?? pools[0];
 }

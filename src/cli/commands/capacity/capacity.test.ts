@@ -154,3 +154,23 @@ test("in a running cluster, the claims of RBD and CephFS count for their pools",
   expect(promised[0]?.roomBytes).toBeCloseTo(0.95 * 16 * GiB, -6);
   expect([worstDisk?.outcome, worstNode?.outcome]).toEqual(["restores", "copiesMissing"]);
 }, 60_000);
+
+test.each(["norebalance", "nobackfill", "norecover"])("the halting flag %s is named", (flag) => {
+  const osdMap = { ...world.facts.osdMap, flags_set: ["noscrub", flag] };
+
+  expect(screenOf({ ...world, facts: { ...world.facts, osdMap } })).toContain(
+    `Ceph has the flag ${flag},`,
+  );
+});
+
+test("a result is not close if no placement has room for the copies", () => {
+  const four = [1000, 1000, 1000, 1000];
+  const facts = spaceFacts(hostsOf({ a: four, b: four, c: four }, 0.5), [
+    { pool_name: "images", stored: 2000 },
+  ]);
+
+  expect(decideCapacity({ ...world, facts }, ["osd.0", "osd.1"]).without).toMatchObject({
+    outcome: "outOfRoom",
+    isClose: false,
+  });
+});

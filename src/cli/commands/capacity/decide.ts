@@ -39,12 +39,16 @@ export interface Capacity {
   /** OSDs that are down or out, and whose data Ceph has yet to move. Each loss includes them. */
   readonly leavingOsds: readonly number[];
   readonly unsettledPgs: UnsettledPgs;
+  /** Ceph's flags that keep data from moving. The estimates assume that a user clears them. */
+  readonly haltingFlags: readonly string[];
   /** These two are absent with `--without`, and in a cluster without OSDs. */
   readonly worstDisk?: NamedLoss | undefined;
   readonly worstNode?: NamedLoss | undefined;
   /** Only with `--without`. */
   readonly without?: NamedLoss | undefined;
 }
+
+const haltingFlags: readonly string[] = ["nobackfill", "norebalance", "norecover"];
 
 /**
  * Makes all estimates. `without` has the names of what is lost together; if it is empty, the
@@ -73,6 +77,7 @@ export function decideCapacity(world: CapacityWorld, without: readonly string[])
     unknownPools,
     leavingOsds: model.leaving.map(({ id }) => id),
     unsettledPgs: countUnsettled(facts.pgStates),
+    haltingFlags: haltingFlags.filter((flag) => facts.osdMap.flags_set?.includes(flag)),
   };
   const nodes = Map.groupBy(layouts.disks, ({ id, host }) => world.portableNodes.get(id) ?? host);
   if (without.length > 0) {

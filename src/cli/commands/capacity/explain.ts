@@ -21,6 +21,7 @@ export function formatCapacity(given: Capacity, screen: Screen): string {
   );
   const blocks = [
     ...explainUnsettled(capacity).map((text) => wrap(text, screen.width)),
+    ...explainFlags(capacity).map((text) => wrap(text, screen.width)),
     ...groups.map((group) => formatGroup(group, screen)),
     ...losses,
     explainDoubts(capacity)
@@ -41,6 +42,14 @@ function explainUnsettled({ unsettledPgs }: Capacity): string[] {
   if (parts.length === 0) return [];
   return [
     `${sayObjects(parts)}, so these answers may change. Take no disk away before jackdaw status shows that this has ended.`,
+  ];
+}
+
+function explainFlags({ haltingFlags: flags }: Capacity): string[] {
+  if (flags.length === 0) return [];
+  const named = `${plural(flags.length, "flag")} ${sayObjects(flags)}`;
+  return [
+    `Ceph has the ${named}, so data may not move. These answers hold only after you unset ${plural(flags.length, "it", "them")}; jackdaw status shows how.`,
   ];
 }
 

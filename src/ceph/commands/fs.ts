@@ -83,7 +83,20 @@ export async function fsDump(ceph: Ceph): Promise<FsMap> {
   // without this check, an incomplete answer would look like a cluster without file systems
   if (!Array.isArray(map?.filesystems) || !Array.isArray(map.standbys))
     throw new CephError("EIO", "fs dump", "the answer does not list file systems and standby MDSs");
-  return map as FsMap;
+  return { ...(map as FsMap), filesystems: map.filesystems.map(withNamedFlags) };
+}
+
+const flagBits = { notJoinable: 1, allowStandbyReplay: 32 } as const;
+
+/** Ceph 16 has the flags only as bits. The commands meet that release under an old Rook. */
+function withNamedFlags(filesystem: Filesystem): Filesystem {
+  const { flags, flags_state: named }: Partial<MdsMap> & { flags?: number } = filesystem.mdsmap;
+  if (named !== undefined || flags === undefined) return filesystem;
+  const flags_state = {
+    joinable: (flags & flagBits.notJoinable) === 0,
+    allow_standby_replay: (flags & flagBits.allowStandbyReplay) !== 0,
+  };
+  return { ...filesystem, mdsmap: { ...filesystem.mdsmap, flags_state } };
 }
 
 /** The file system of that name; undefined if it does not exist. */

@@ -10,6 +10,7 @@ import {
 import { keyOf } from "../../../../../test/support/store-objects.ts";
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
+import type { FsMap } from "../../../../ceph/commands/fs.ts";
 import type { InconsistentObject } from "../../../../ceph/commands/pg.ts";
 import { sayCommand } from "../../../../daemons/diagnosis/advice.ts";
 import { Deployment } from "../../../../kube/index.ts";
@@ -386,4 +387,26 @@ test.each([
   const status = await statusWith(["RECENT_CRASH", "daemons have recently crashed", ...detail]);
 
   expect(remediesOf(status).includes("all on node2: test its memory")).toBe(isSuspect);
+});
+
+test("a degraded file system of Ceph 16, whose flags have no names, gets the same answer", async () => {
+  const { world, look } = await statusScene();
+  world.ceph.setHealth("FS_DEGRADED", {
+    severity: "HEALTH_WARN",
+    message: "1 filesystem is degraded",
+    detail: ["fs myfs is degraded"],
+  });
+  const { problems } = await look();
+  world.ceph.surround(async ({ prefix }, run) => {
+    if (prefix !== "fs dump") return run();
+    const map = (await run()) as FsMap;
+    const filesystems = map.filesystems.map((each) => ({
+      ...each,
+      mdsmap: { ...each.mdsmap, flags: 18, flags_state: undefined },
+    }));
+    return { ...map, filesystems };
+  });
+
+  expect(problems).toMatchObject([{ code: "FS_DEGRADED" }]);
+  expect((await look()).problems).toEqual(problems);
 });

@@ -1,5 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { problemsOf } from "../../../../../test/support/application-scene.ts";
+import { setPower } from "../../../../../test/support/applications.ts";
 import { decideChecked } from "../../../../../test/support/decide-checked.ts";
 import { osdWorld, patchSpec, readiness, withSet } from "../../../../../test/support/osd-world.ts";
 import {
@@ -12,7 +13,7 @@ import {
   tiedTo,
 } from "../../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../../test/support/store-objects.ts";
-import type { TestWorld } from "../../../../../test/support/test-world.ts";
+import { createTestWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import { configSet } from "../../../../ceph/commands/config.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
 import {
@@ -22,6 +23,7 @@ import {
   PersistentVolumeClaim,
   Pod,
 } from "../../../../kube/index.ts";
+import { typedStore } from "../../../../simkube/index.ts";
 import { observe } from "../observe.ts";
 
 const osds = { namespace, labels: { app: "rook-ceph-osd" } };
@@ -149,3 +151,24 @@ test("an OSD that finds no address in a network of the mons gets the command tha
   expect(commandsOf(status)[0]).toContain("ceph config rm global cluster_network");
   expect(await readiness(world)).toMatch(/crash-looping.*cluster_network from the mons/);
 });
+
+test.each([true, false])(
+  "a dead node is to be tainted only if its OSD is portable: %s",
+  async (portable) => {
+    const storage = withSet({ count: 3, portable });
+    const world = await createTestWorld({ devices: {}, nodes: 4, spec: { storage } });
+    await world.settle();
+    const [pod] = await world.kube.list(Pod, osds);
+    const node = pod?.spec?.nodeName ?? "";
+    // Kubernetes keeps the volume attached to the dead node, so the next Pod cannot start
+    const warning = { reason: "FailedAttachVolume", message: "Multi-Attach error for volume" };
+    world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.["app"] === osds.labels.app ? { type: "stuck", warning } : undefined,
+    );
+    setPower(typedStore(world.sim.store), node, "off");
+    await world.clock.advance(600_000);
+
+    const taint = `taint node ${node} node.kubernetes.io/out-of-service`;
+    expect((await remediesIn(world)).includes(taint)).toBe(portable);
+  },
+);

@@ -203,7 +203,13 @@ export function nodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
     .map(({ metadata }) => metadata.name)
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
   const harm = harmOf(seen, daemons);
-  const holders = nodes.filter((node) => claimsOnNodes(seen, [node]).length > 0);
+  // Kubernetes keeps the volume of a portable OSD attached to a silent node, like any other
+  const portable = daemons.filter(
+    ({ deployment }) => osdOfDeployment(deployment)?.claims?.isPortable,
+  );
+  const holders = nodes.filter(
+    (node) => claimsOnNodes(seen, [node]).length > 0 || portable.some((osd) => osd.node === node),
+  );
   const hasOperator =
     seen.operator?.pods.some(({ spec }) => names.includes(spec?.nodeName ?? "")) === true;
   return [

@@ -5,8 +5,8 @@ import type { Node, Stored } from "../../../../kube/index.ts";
 import type { Observed } from "../observe.ts";
 
 /**
- * The last resort for `holders`, which keep applications' volumes. Undefined if each of them still
- * reports, is fenced, or is out of service.
+ * The last resort for `holders`, which keep volumes of applications or portable OSDs. Undefined if
+ * each of them still reports, is fenced, or is out of service.
  */
 export function helpToMoveVolumes(
   { nodes, fences }: Observed,

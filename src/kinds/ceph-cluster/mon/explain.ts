@@ -83,7 +83,12 @@ export function explainMons(fact: MonsFact): string {
         named === ""
           ? ""
           : `give ${named} an ${fact.family} address (or name one in annotation ${monIpAnnotation}), `;
-      return `mon.count is ${fact.count}, but only ${fact.fit} of ${fact.nodes} nodes can take a mon; ${address}add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
+      const other = fact.family === "IPv4" ? "IPv6" : "IPv4";
+      const family =
+        fact.fit === 0 && named !== ""
+          ? `if the nodes have only ${other} addresses, set spec.network.ipFamily to ${other}; otherwise `
+          : "";
+      return `mon.count is ${fact.count}, but only ${fact.fit} of ${fact.nodes} nodes can take a mon; ${family}${address}add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
     }
     case "endpointsChanged":
       return `ConfigMap ${names.endpoints} was just changed by another client`;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { patchSpec, readiness } from "../../../../../test/support/osd-world.ts";
 import { setNodeAddresses } from "../../../../../test/support/set-node-addresses.ts";
 import { createTestWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import type { CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
@@ -41,6 +42,18 @@ describe("on the host network a mon listens", () => {
     await world.settle();
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     expect(hosts(world)).toEqual(["192.0.2.1", "192.0.2.2", "192.0.2.3"]);
+  });
+
+  test("on nodes with IPv6 alone once ipFamily is set, as the status advises", async () => {
+    const world = await createTestWorld({ devices: { node1: ["sdb"] }, nodes: 3, spec: onHost });
+    for (const n of [1, 2, 3])
+      setNodeAddresses(typedStore(world.sim.store), `node${n}`, `2001:db8::${n}`);
+    await world.settle();
+    expect(await readiness(world)).toContain("spec.network.ipFamily to IPv6");
+
+    await patchSpec(world, { network: { ipFamily: "IPv6" } });
+    await world.settle();
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   });
 
   test("permanently: if all nodes get other addresses, the status names each mon's addresses and how to restore the quorum", async () => {

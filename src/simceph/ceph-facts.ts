@@ -54,6 +54,11 @@ export function cephFacts(version: string): CephFacts {
   return major < 19 ? ofOlder() : major > 20 ? ofNext() : ofNewer();
 }
 
+/** The names of the options that any recorded version has. */
+export const recordedOptions = once((): readonly string[] => [
+  ...new Set(`${newer}\n${older}`.match(/(?<=^option\t)\S+/gm)),
+]);
+
 /** Each line is a fact, which is parsed on first use. */
 function parseFacts(text: string): CephFacts {
   const lines = new Map<string, string>();

@@ -30,6 +30,7 @@ import { knownMinor } from "../../shared/compatibility/newer-rook.ts";
 import { claimFindingsUnderRook } from "./claims-under-rook.ts";
 import { type HazardContext, hazardFindings } from "./file-hazards.ts";
 import { type FieldFinding, type Operator, warning } from "./finding.ts";
+import { misspelledOptions } from "./misspelled-options.ts";
 import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
 import { unsupportedCeph } from "./unsupported-ceph.ts";
 import { partsOf, type Written } from "./written.ts";
@@ -93,13 +94,16 @@ export async function checkObject(
   if (apiVersion !== meant.apiVersion && !mayDiffer)
     return wrong("apiVersion", `write ${meant.apiVersion}`);
   if (kind !== meant.kind) return wrong("kind", `write ${meant.kind}`);
-  const ofVersion =
-    kind === CephCluster.kind ? unsupportedCeph(object.at("spec", "cephVersion"), operator) : [];
+  const spec = object.at("spec");
+  const ofCeph =
+    kind === CephCluster.kind
+      ? [...unsupportedCeph(spec.at("cephVersion"), operator), ...misspelledOptions(spec)]
+      : [];
   const found = await checkFields(meant, object, question);
   const kept = keptMisspellings(meant.schema, object, "").filter(
     ({ field }) => !found.some((each) => each.field === field),
   );
-  return [...found, ...ofVersion, ...kept];
+  return [...found, ...ofCeph, ...kept];
 }
 
 const notInRook = `Rook 1.${knownMinor} does not have it; unless your version does, check its spelling and its indentation`;

@@ -509,3 +509,23 @@ test("the example of the page on hazards has the result that it shows", async ()
   const [, shown, text = ""] = /```console\n.*?\n(.*?)```.*?```yaml\n(.*?)```/s.exec(page) ?? [];
   expect(await printed({ "override.yaml": text }, "jackdaw")).toBe(shown);
 });
+
+describe("an option of Ceph", () => {
+  const withOption = (name: string) => cluster(`cephConfig:\n  osd.1:\n    ${name}: "5"`);
+
+  test.each([
+    ["debugMgr", "debug_mgr"],
+    ["bluestore_slowops_warn_threshold", "bluestore_slow_ops_warn_threshold"],
+  ])("is misspelled as %s", async (name, meant) => {
+    expect((await check(withOption(name))).findings).toMatchObject([
+      { code: "MisspelledOption", line: 10, message: expect.stringContaining(`write ${meant}`) },
+    ]);
+  });
+
+  test.each(["debug_mgr", "debug mgr", "mgr/dashboard/a/server_port", "osd_of_a_later_release"])(
+    "may be called %s",
+    async (name) => {
+      expect(await codes(withOption(name))).toEqual([]);
+    },
+  );
+});

@@ -7,6 +7,7 @@ export type FileWarningCode =
   | "UnknownField"
   | "InvalidValue"
   | "NoEffect"
+  | "MisspelledOption"
   | "ValuesNotRead"
   | "KeyRenderedTwice"
   | "OverrideUnderFlux"

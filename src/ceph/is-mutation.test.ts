@@ -24,6 +24,7 @@ const reading = [
   "csi usage get",
   "csi watcher ls",
   "dashboard ac-user-show",
+  "device get-health-metrics",
   "device ls",
   "df",
   "fs dump",

@@ -1,8 +1,9 @@
 import { expect, test } from "@jest/globals";
 import type { Ceph } from "../../src/ceph/ceph.ts";
 import { commitLatencies } from "../../src/ceph/commands/devices.ts";
-import { usedDisks } from "../../src/cli/commands/disks/list.ts";
+import { formatDisks, hasProblem, usedDisks } from "../../src/cli/commands/disks/list.ts";
 import { observeDisks } from "../../src/cli/commands/disks/observe.ts";
+import { plainScreen } from "../../src/cli/frame/terminal.ts";
 import type { TestWorld } from "../support/test-world.ts";
 import { lookAt } from "./health-world.ts";
 
@@ -15,6 +16,8 @@ export interface DeviceSubject {
   readonly ceph: Ceph;
   /** Gives Ceph a sample in which the disk reports this wear. */
   readonly storeWear: (percent: number) => Promise<unknown>;
+  /** Gives Ceph a newer sample with this verdict, or without any. */
+  readonly storeVerdict: (passed: boolean | undefined) => Promise<unknown>;
   /** Lets osd.0 commit some writes, which take at least a millisecond. */
   readonly write: () => Promise<unknown>;
   /** Repeats a check until the mgr has got the report that passes it. */
@@ -47,9 +50,20 @@ export function deviceContract(subject: () => DeviceSubject): void {
 
   test("without a sample, the wear is unknown", async () => {
     expect(await look()).toMatchObject({
-      disk: { deviceId, wearPercent: undefined },
+      disk: { deviceId, wearPercent: undefined, smart: undefined },
       warnings: [],
     });
+  });
+
+  test("the latest SMART verdict is shown, also after a sample without one", async () => {
+    await subject().storeVerdict(true);
+    expect((await look()).disk?.smart).toBe("passed");
+
+    await subject().storeVerdict(false);
+    await subject().storeVerdict(undefined);
+    const { disk } = await look();
+    const listed = disk !== undefined && hasProblem(disk) ? [disk] : [];
+    expect(formatDisks(listed, [], plainScreen, false)).toMatch(/SMART\n.*failed/);
   });
 
   test.each([0, 89])("a wear of %d percent is shown, without a warning", async (wearPercent) => {

@@ -1,4 +1,4 @@
-// What the mgr has in its memory about disks. None of these commands reaches an OSD or a disk.
+// What the mgr knows about disks. Only `smartVerdict` makes it read from OSDs.
 
 import type { Ceph } from "../ceph.ts";
 
@@ -47,4 +47,25 @@ export function listDevices(ceph: Ceph): Promise<readonly CephDevice[]> {
 /** The wear as the disk has reported it. Ceph stores 90 % as 0.89999998. */
 export function wearPercentOf({ wear_level }: CephDevice): number | undefined {
   return wear_level === undefined ? undefined : Math.round(100 * wear_level);
+}
+
+/** What a disk says about its own health. */
+export type SmartVerdict = "passed" | "failed";
+
+/**
+ * The latest verdict that the mgr has stored; undefined if no sample has one. The mgr reads months
+ * of daily samples from its pool, so the answer is large, and waits for slow OSDs.
+ */
+export async function smartVerdict(ceph: Ceph, devid: string): Promise<SmartVerdict | undefined> {
+  type ByTime = Record<string, { readonly smart_status?: { readonly passed?: boolean } } | null>;
+  const samples = await ceph.command<ByTime>(
+    { prefix: "device get-health-metrics", devid },
+    { target: "mgr", timeoutMs: 5000 },
+  );
+  const hasPassed = Object.keys(samples)
+    .sort()
+    .flatMap((time) => samples[time]?.smart_status?.passed ?? [])
+    .at(-1);
+  if (hasPassed === undefined) return undefined;
+  return hasPassed ? "passed" : "failed";
 }

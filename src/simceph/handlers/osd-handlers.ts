@@ -49,6 +49,9 @@ export const osdHandlers: Readonly<SimHandlers> = {
   "osd tree": ({ state }) => osdTree(state),
   "osd df": ({ state }) => osdUsage(state),
   "osd perf": ({ state }) => osdPerf(state),
+  "device get-health-metrics": (call) =>
+    [...call.state.osds.values()].find(({ disk }) => disk?.id === text(call, "devid"))
+      ?.smartSamples ?? {},
   "device ls": ({ state }) => deviceList(state),
   "pg repair": (call) => {
     call.state.damagedPgs = new Map(

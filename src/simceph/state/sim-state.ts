@@ -259,6 +259,8 @@ export interface SimOsd {
   latencyMs?: number;
   /** The kernel's name of its disk, its model and serial number, and its wear from 0 on. */
   disk?: { readonly name: string; readonly id: string; readonly wear?: number };
+  /** The SMART samples that the mgr has stored of its disk, by their times. */
+  smartSamples?: Readonly<Record<string, object>>;
   /** It has lost its uuid and keys, and keeps its id and place for a new disk. */
   readonly isDestroyed?: true;
   /** It has taken the id of a destroyed OSD, and was not up since. */

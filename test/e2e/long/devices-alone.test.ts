@@ -40,6 +40,13 @@ describe("the disks of the real Ceph:", () => {
   let alone: CephAlone;
   let subject: DeviceSubject;
   const shell = (script: string) => alone.exec("bash", "-ec", script);
+  const store = async (sample: object) => {
+    await writeFile(`${alone.root}/tmp/smart.json`, JSON.stringify(sample));
+    // the mgr keeps one sample for each second
+    await eventually("the mgr stores the sample", () =>
+      shell(`sleep 1; ceph device scrape-health-metrics ${deviceId}`),
+    );
+  };
 
   beforeAll(async () => {
     alone = await startCephAlone("ceph-alone", "sid", oneOsd);
@@ -47,13 +54,9 @@ describe("the disks of the real Ceph:", () => {
       world: await healthWorld(),
       // this connection does not survive the short time limits of the status
       ceph: withTimeout(alone.ceph, 120_000),
-      storeWear: async (percentage_used) => {
-        const sample = { nvme_smart_health_information_log: { percentage_used } };
-        await writeFile(`${alone.root}/tmp/smart.json`, JSON.stringify(sample));
-        await eventually("the mgr stores the sample", () =>
-          shell(`ceph device scrape-health-metrics ${deviceId}`),
-        );
-      },
+      storeWear: (percentage_used) =>
+        store({ nvme_smart_health_information_log: { percentage_used } }),
+      storeVerdict: (passed) => store({ smart_status: { passed } }),
       write: () => shell("head -c 16M /dev/urandom | rados -p things put one -"),
       soon: (check) => eventually("the OSD has reported", check, { everyMs: 2000 }),
     };

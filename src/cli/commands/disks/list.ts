@@ -1,4 +1,4 @@
-import { wearPercentOf } from "../../../ceph/commands/devices.ts";
+import { type SmartVerdict, wearPercentOf } from "../../../ceph/commands/devices.ts";
 import type { OsdMapEntry, OsdMetadata } from "../../../ceph/commands/osd.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeLabel } from "../../../daemons/labels.ts";
@@ -48,15 +48,24 @@ export interface UsedDisk {
   readonly wearPercent: number | undefined;
   /** The same for `metadataDevice`. */
   readonly metadataWearPercent: number | undefined;
+  /** The latest verdict that Ceph has stored of the disk with its data. */
+  readonly smart: SmartVerdict | undefined;
+  /** The same for `metadataDevice`. */
+  readonly metadataSmart: SmartVerdict | undefined;
 }
 
 const isSlow = (disk: UsedDisk) => (disk.latencyMs ?? 0) >= slowFromMs(disk.class);
 const isWorn = (disk: UsedDisk) => (disk.wearPercent ?? 0) >= wornFromPercent;
 const hasWornMetadata = (disk: UsedDisk) => (disk.metadataWearPercent ?? 0) >= wornFromPercent;
+const hasFailed = (disk: UsedDisk) => disk.smart === "failed" || disk.metadataSmart === "failed";
 
 /** Whether `--problems` lists it. */
 export const hasProblem = (disk: UsedDisk): boolean =>
-  disk.state.join() !== "up" || isSlow(disk) || isWorn(disk) || hasWornMetadata(disk);
+  disk.state.join() !== "up" ||
+  isSlow(disk) ||
+  isWorn(disk) ||
+  hasWornMetadata(disk) ||
+  hasFailed(disk);
 
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -69,6 +78,7 @@ export function usedDisks({
   use = [],
   latencies,
   devices = [],
+  smart,
 }: DiskWorld): UsedDisk[] {
   const byId = <T extends { readonly id: number }>(all: readonly T[]) =>
     new Map(all.map((it) => [it.id, it]));
@@ -81,6 +91,11 @@ export function usedDisks({
   const wearOf = (ids: readonly string[]) => {
     const known = ids.flatMap((id) => wearById.get(id) ?? []);
     return known.length === 0 ? undefined : Math.max(...known);
+  };
+  const verdictOf = (ids: readonly string[]) => {
+    const verdicts = ids.map((id) => smart?.verdicts.get(id));
+    if (verdicts.includes("failed")) return "failed";
+    return verdicts.includes(undefined) ? undefined : verdicts[0];
   };
   const disks = [...new Set([...deployed.keys(), ...entries.keys()])].map((osd): UsedDisk => {
     const placed = deployed.get(osd);
@@ -105,6 +120,8 @@ export function usedDisks({
       latencyMs: entries.get(osd)?.up === 1 ? latencies?.get(osd) : undefined,
       wearPercent: wearOf(deviceIds),
       metadataWearPercent: wearOf(deviceIdsOf(report, metadataDevice)),
+      smart: verdictOf(deviceIds),
+      metadataSmart: verdictOf(deviceIdsOf(report, metadataDevice)),
     };
   });
   return disks.sort((a, b) => byName(a.node ?? "", b.node ?? "") || a.osd - b.osd);
@@ -196,6 +213,11 @@ const figureColumns = [
 /** On a narrower screen, a column without any figure leaves its room to the serial numbers. */
 const roomyWidth = 100;
 
+function saySmart(disk: UsedDisk, { paint }: Screen): string {
+  if (!hasFailed(disk)) return disk.smart ?? "-";
+  return paint("red", disk.smart === "failed" ? "failed" : "metadata-failed");
+}
+
 /** The table of OSDs, and that of unused disks. Only a wide one may exceed the screen. */
 export function formatDisks(
   used: readonly UsedDisk[],
@@ -210,6 +232,7 @@ export function formatDisks(
       (room.width >= roomyWidth && field !== "metadataWearPercent"),
   );
   const titles = figures.map(({ title }) => title);
+  const showsSmart = used.some((disk) => hasFailed(disk) || (isWide && disk.smart !== undefined));
   const head = [
     "NODE",
     "DEVICE",
@@ -221,6 +244,7 @@ export function formatDisks(
     "MODEL AND SERIAL",
     ...(isWide ? ["METADATA", "ENCRYPTED"] : []),
     ...titles,
+    ...(showsSmart ? ["SMART"] : []),
   ];
   const rows = printable(used).map((disk) => {
     const { bytes, usedBytes } = disk;
@@ -242,6 +266,7 @@ export function formatDisks(
         const text = value === undefined ? "-" : `${value}${unit}`;
         return isHigh(disk) ? screen.paint("yellow", text) : text;
       }),
+      ...(showsSmart ? [saySmart(disk, screen)] : []),
     ];
   });
   const reasons = printable(unused).map(({ node = "-", device, why, help, needsHelp }) => [

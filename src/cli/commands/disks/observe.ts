@@ -17,10 +17,11 @@ import {
   osdUse,
 } from "../../../ceph/commands/osd.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
-import { apps } from "../../../kinds/ceph-cluster/for-commands.ts";
+import { apps, osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { Deployment, Job, Pod, type Stored } from "../../../kube/index.ts";
 import type { Gap, Look, Sources } from "../../shared/cluster/look.ts";
 import { observeSkips, type Skips } from "./skipped.ts";
+import { observeSmart, type Smart } from "./smart.ts";
 
 /**
  * What Kubernetes and Ceph know about a cluster's disks. An answer that Ceph has not given is
@@ -40,12 +41,13 @@ export interface DiskWorld {
   readonly use: readonly OsdUse[] | undefined;
   readonly latencies: Latencies | undefined;
   readonly devices: readonly CephDevice[] | undefined;
+  readonly smart: Smart | undefined;
   readonly silence: string | undefined;
 }
 
 /**
- * Sends three requests to Kubernetes and six to Ceph, however many OSDs there are. Under Rook, it
- * also reads a log of each node and claim, or only those of `nodes`.
+ * Sends three requests to Kubernetes and six to Ceph, and one for the SMART data of each disk. Under
+ * Rook, it also reads a log of each node and claim. `nodes` limits these disks and logs.
  */
 export async function observeDisks(
   sources: Sources,
@@ -82,6 +84,11 @@ export async function observeDisks(
     ask(commitLatencies),
     ask(listDevices),
   ]);
+  const placed = [...deployments.flatMap((it) => osdOfDeployment(it) ?? []), ...(metadata ?? [])];
+  const chosen = placed.filter(({ hostname = "" }) => nodes.includes(hostname)).map(({ id }) => id);
+  // This comes last, because a mgr that does not answer ends the session for all questions.
+  const smart =
+    ceph && devices && (await observeSmart(ceph, devices, nodes.length > 0 ? chosen : undefined));
   return {
     deployments,
     jobs,
@@ -94,6 +101,7 @@ export async function observeDisks(
     use,
     latencies,
     devices,
+    smart,
     silence,
   };
 }

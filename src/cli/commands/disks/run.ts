@@ -45,6 +45,7 @@ export function runDisks(flags: DiskFlags, io: Io): Promise<number> {
       );
     const [gap] = world.gaps;
     if (gap !== undefined) note(`The list lacks the disks that Rook has skipped: ${sayGap(gap)}`);
+    if (world.smart?.gap !== undefined) note(`The list lacks SMART verdicts: ${world.smart.gap}`);
     if (world.silence === undefined) return 0;
     note(`The list lacks what only Ceph knows: ${world.silence}`);
     return 2;

@@ -173,7 +173,7 @@ function withProblems(
 
 /** The limits of an all-clear. Beside a fault, they would only distract. */
 function renderNotChecked({ state, notChecked }: Status, { paint, width }: Page): string[] {
-  if (state !== "healthy" && state !== "warning") return [];
+  if (state === "fault" || state === "outage") return [];
   return notChecked.map(({ text, commands }) =>
     [
       wrap(`Not checked: ${text}:`, width),

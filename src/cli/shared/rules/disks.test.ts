@@ -25,7 +25,8 @@ test.each<[string, Record<string, number[]>, number[], number[]]>([
   ["hard disks are not compared with flash", { hdd: [350, 90, 80], ssd: [1, 1, 1, 1] }, [], []],
   ["zeros do not lower the median", { ssd: [150, 40, 0, 0, 0] }, [], []],
   ["beside zeros, a disk gets no blame", { ssd: [790, 0, 0] }, [], [790]],
-  ["if all are slow, none is to blame", { ssd: [3000, 120, 110] }, [], [3000, 120, 110]],
+  ["a far slower disk is to blame among slow ones", { ssd: [3000, 120, 110] }, [3000], [120, 110]],
+  ["if all are equally slow, none is to blame", { ssd: [300, 120, 110] }, [], [300, 120, 110]],
   ["nor if most are", { ssd: [500, 450, 400, 16] }, [], [500, 450, 400]],
 ])("%s", (_, byClass, blamed, slow) => {
   expect(judge(byClass)).toEqual({ blamed, slow });

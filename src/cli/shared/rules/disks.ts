@@ -9,6 +9,10 @@ export const wornFromPercent = 90;
 export const slowFactor = 10;
 /** One commit can make a whole sample, so a disk must be slow in this many. */
 export const neededReadings = 3;
+/** A disk that takes so long finishes no commit between some of its reports. */
+const crawlsFromMs = 2000;
+/** From this latency of its peers on, a disk's 0 is more than a matter of rounding. */
+const measurableFromMs = 3;
 
 /** The least latency that counts as slow. A class that a user has named may have hard disks. */
 export function slowFromMs(deviceClass: string | undefined): number {
@@ -31,7 +35,7 @@ interface Reading {
   readonly verdict: "well" | "slowerThanPeers" | "slowLikePeers" | "slowWithoutPeers";
 }
 
-/** A disk that was slow in the first sample, and well in none. */
+/** A disk that was slow in one sample, and well in none. */
 export interface Suspect {
   readonly disk: Disk;
   /** One for each sample that has news of the disk. */
@@ -49,9 +53,8 @@ export function latestMs(disk: Disk, samples: readonly Latencies[]): number | un
 /**
  * Judges the disks of one class that have a latency. The first rule that fits applies:
  * 1. A disk below `slowFromMs` is well.
- * 2. If all disks are slow, none is to blame.
- * 3. A disk that takes `slowFactor` times as long as its peers is to blame.
- * 4. If most disks are slow, the disk is one of many. Otherwise it is only busier, and so well.
+ * 2. A disk that takes `slowFactor` times as long as its peers is to blame.
+ * 3. If most disks are slow, the disk is one of many. Otherwise it is only busier, and so well.
  */
 function readClass(disks: readonly Disk[], sample: Latencies): [Disk, Reading][] {
   const measured = disks
@@ -63,7 +66,6 @@ function readClass(disks: readonly Disk[], sample: Latencies): [Disk, Reading][]
   const verdictOf = (ms: number, peersMs: number | undefined): Reading["verdict"] => {
     if (ms < limitMs) return "well";
     if (peersMs === undefined) return "slowWithoutPeers";
-    if (slowCount === measured.length) return "slowLikePeers";
     if (ms >= slowFactor * peersMs) return "slowerThanPeers";
     return 2 * slowCount > measured.length ? "slowLikePeers" : "well";
   };
@@ -81,8 +83,8 @@ export function findSuspects(disks: readonly Disk[], samples: readonly Latencies
   const judged = samples.map(
     (sample) => new Map(classes.flatMap((alike) => readClass(alike, sample))),
   );
-  const slowestFirst = [...(judged[0] ?? [])].sort(([, a], [, b]) => b.ms - a.ms);
-  return slowestFirst.flatMap(([disk]) => {
+  const slowestFirst = judged.flatMap((sample) => [...sample]).sort(([, a], [, b]) => b.ms - a.ms);
+  return [...new Set(slowestFirst.map(([disk]) => disk))].flatMap((disk) => {
     const all = judged.flatMap((sample) => sample.get(disk) ?? []);
     if (all.some(({ verdict }) => verdict === "well")) return [];
     // The mgr repeats an OSD's last report until it gets the next, so the same figure is no news.
@@ -91,8 +93,25 @@ export function findSuspects(disks: readonly Disk[], samples: readonly Latencies
   });
 }
 
+/**
+ * Whether a single disk has no latency while all others of its class write. Ceph has 0 for a disk
+ * that has finished no commit since its last report, so that disk may be the slowest.
+ */
+export function hasSilentDisk(disks: readonly Disk[], sample: Latencies): boolean {
+  return [...Map.groupBy(disks, ({ deviceClass }) => deviceClass).values()].some((alike) => {
+    const low = alike.map((disk) => latencyOf(disk, sample)).filter((ms) => ms < measurableFromMs);
+    return alike.length >= 3 && low.length === 1 && low[0] === 0;
+  });
+}
+
+/** How many more readings would show that the disk stays slow. One that crawls needs one less. */
+export function missingReadings({ readings }: Suspect): number {
+  const crawls = readings.every(({ ms }) => ms >= crawlsFromMs);
+  return Math.max(0, neededReadings - Number(crawls) - readings.length);
+}
+
 /** Whether enough samples show that the disk stays slow. */
-export const staysSlow = ({ readings }: Suspect): boolean => readings.length >= neededReadings;
+export const staysSlow = (suspect: Suspect): boolean => missingReadings(suspect) === 0;
 
 /** Whether the disk was compared with its peers, and was far slower each time. */
 export function standsOut({ readings }: Suspect): boolean {

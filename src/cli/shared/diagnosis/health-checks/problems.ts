@@ -86,6 +86,18 @@ export function checkProblems(
   });
 }
 
+/**
+ * The OSDs with slow requests that have no latency, if others of them have one. A write waits for
+ * all its copies, so Ceph also names the peers of a disk that hangs.
+ */
+function silentOsds(seen: Observed, around: Surroundings, check: Check): Mentioned[] {
+  const samples = seen.diskSamples?.samples;
+  if (check.code !== "SLOW_OPS" || samples === undefined) return [];
+  const osds = daemonsOf(check, around).filter(({ type }) => type === "osd");
+  const silent = osds.filter(({ id }) => !samples.some((sample) => sample.has(Number(id))));
+  return silent.length < osds.length ? silent : [];
+}
+
 function checkProblem(seen: Observed, around: Surroundings, check: Check): Problem {
   const { code, message, lines } = check;
   const daemons = daemonsOf(check, around);
@@ -93,10 +105,13 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   const containers = daemons
     .slice(0, mostShown)
     .flatMap((daemon) => mainContainerOf(podOf(around, daemon)));
+  const hanging = silentOsds(seen, around, check)
+    .slice(0, mostShown)
+    .map((osd) => `the disk of ${nameOf(osd)} may hang: unlike its peers, it shows no latency`);
   const common = {
     code: quoteCode(code),
     summary: `Ceph reports ${code}: ${message}`,
-    evidence: [...formatLines(around, lines), ...formatPlaces(around, daemons)],
+    evidence: [...hanging, ...formatLines(around, lines), ...formatPlaces(around, daemons)],
     isCheck: true,
     ...(containers.length > 0 && { involves: { containers } }),
     fallback: advise("for details", command`ceph health detail`),
@@ -200,7 +215,7 @@ export function namedBy(
   const daemons = daemonsOf(check, around).filter(
     (daemon) => deploymentOf(around, daemon) !== undefined,
   );
-  const [first] = daemons;
+  const [first] = [...silentOsds(seen, around, check), ...daemons];
   const pod = first && podOf(around, first)?.metadata.name;
   const status = seen.ceph.type === "answered" ? seen.ceph.health.status : undefined;
   const canSpareMon =

@@ -1,4 +1,4 @@
-// Whether a disk that looks slow stays slow. Without a suspect, this sends no request.
+// Whether a disk that looks slow stays slow. Without a sign of one, this sends no request.
 
 import type { SpaceFacts } from "../../../../capacity/observe.ts";
 import type { Ceph } from "../../../../ceph/ceph.ts";
@@ -10,7 +10,16 @@ import { withOsdId } from "../../../../daemons/lookups.ts";
 import type { Deployment, Stored } from "../../../../kube/index.ts";
 import { reachCeph } from "../../cluster/ceph.ts";
 import { type Look, read } from "../../cluster/look.ts";
-import { type Disk, findSuspects, neededReadings, staysSlow } from "../../rules/disks.ts";
+import {
+  type Disk,
+  findSuspects,
+  hasSilentDisk,
+  missingReadings,
+  neededReadings,
+  staysSlow,
+} from "../../rules/disks.ts";
+import { daemonsIn } from "../health-checks/mentions.ts";
+import type { CheckFacts } from "../health-checks/observe.ts";
 import type { CephAnswer } from "./ask-ceph.ts";
 
 /** The latencies of a cluster in which a disk has looked slow. */
@@ -41,7 +50,8 @@ export async function sampleDisks(
   if (space === undefined || latencies === undefined) return undefined;
   const first = { disks: disksOf(space), metadata: space.metadata, samples: [latencies] };
   const osds = findSuspects(first.disks, first.samples).flatMap(({ disk }) => disk.osds);
-  if (osds.length === 0) return undefined;
+  const fewest = fewestSamples(first.disks, latencies, answer.checks);
+  if (osds.length === 0 && fewest === 1) return undefined;
   const { pause } = look;
   if (pause === undefined) return first;
   const connection = await read(look, reachCeph(look, look.namespace, mons));
@@ -50,7 +60,7 @@ export async function sampleDisks(
   const metadata = space.metadata.length > 0 ? space.metadata : await readMetadata(ceph, osds);
   const disks = disksOf({ ...space, metadata });
   const samples = [latencies];
-  while (needsSample(disks, samples)) {
+  while (samples.length < fewest || needsSample(disks, samples)) {
     await pause(pauseMs);
     const sample = await orUndefined(commitLatencies(ceph));
     if (sample === undefined) break;
@@ -59,11 +69,20 @@ export async function sampleDisks(
   return { disks, metadata, samples };
 }
 
+/** The slowest disks often have no latency in the first sample, so other signs ask for more. */
+function fewestSamples(disks: readonly Disk[], first: Latencies, { raised }: CheckFacts): number {
+  const named = raised
+    .filter(({ code }) => code === "SLOW_OPS" || code === "BLUESTORE_SLOW_OP_ALERT")
+    .flatMap(({ message, lines }) => daemonsIn([message, ...lines]));
+  if (named.some(({ type, id }) => type === "osd" && !first.has(Number(id)))) return neededReadings;
+  return hasSilentDisk(disks, first) ? 2 : 1;
+}
+
 /** Whether the samples that are left could still show that a further disk stays slow. */
 function needsSample(disks: readonly Disk[], samples: readonly Latencies[]): boolean {
   const left = mostSamples - samples.length;
   return findSuspects(disks, samples).some(
-    (suspect) => !staysSlow(suspect) && suspect.readings.length + left >= neededReadings,
+    (suspect) => !staysSlow(suspect) && missingReadings(suspect) <= left,
   );
 }
 

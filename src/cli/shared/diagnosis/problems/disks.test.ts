@@ -85,6 +85,11 @@ describe("a slow disk", () => {
     ["takes three samples", oneSlow, ["DiskSlow"], 10, false],
     ["is cleared by one good sample", [[790], [5]], [], 5, false],
     ["is not cleared by a zero", [[790], [0], [810], [0], [760]], ["DiskSlow"], 20, false],
+    ["takes two samples of seconds", [[5676], [0], [0], [0], [6100]], ["DiskSlow"], 20, false],
+    ["may hide in the first sample", [[0], [5676], [0], [6100]], ["DiskSlow"], 15, false],
+    ["may hide as the only idle one, which costs one pause", [[0]], [], 5, false],
+    ["is not sought among several idle ones", [[0, 0]], [], 0, false],
+    ["is not sought among fast flash", [[0, 1]], [], 0, false],
     ["is not proven by zeros", [[790], [0]], [], 15, true],
     ["is not proven by a report that repeats", [[790]], [], 15, true],
     ["is not another one in each sample", [[790], [4, 810], [4, 4, 760]], [], 5, false],
@@ -111,6 +116,40 @@ describe("a slow disk", () => {
       "1 of 6 disks of class hdd needs 300 ms or more for a write",
     ]);
     expect(statuses.map(remediesOf).join()).not.toContain("replace");
+  });
+
+  test("is not acquitted by a second one, if most disks show no latency", async () => {
+    const { sample } = await scene();
+    const status = await sample(oneSlow.map(([ms = 0]) => [ms, ms - 120, 0, 0, 0, 0]));
+
+    expect(status.problems[0]?.detail).toContain("the cause may be these disks");
+    expect(remediesOf(status)).toMatch(/SMART[^]*which claims/);
+  });
+
+  test("may hide among idle ones while Ceph reports slow requests", async () => {
+    const { sample, raise } = await scene();
+    raise("SLOW_OPS", "3 slow ops, oldest one blocked for 40 sec, osd.0 has slow ops");
+
+    expect(codesOf(await sample([[0, 0], [0, 0], [11_000], [0], [9000]]))).toEqual(["DiskSlow"]);
+  });
+
+  test("is named while the cluster changes, also after a single reading", async () => {
+    const { world, kube, sample } = await scene();
+    await kube.mergePatch(CephCluster, keyOf(namespace), { spec: { mgr: { count: 1 } } });
+    showPgs(world, { "active+clean": 8, "active+remapped+backfilling": 8 });
+
+    expect(screen(await sample([[5676], [0]]))).toMatch(/is changing[^]*high latency of osd.0/);
+    expect(screen(await sample([[0], [5676], [6100]]))).toContain("The disk of osd.0");
+  });
+
+  test("that is frozen comes first among the OSDs with slow requests", async () => {
+    const { sample, raise } = await scene();
+    const daemons = "daemons [osd.0,osd.2,osd.4] have slow ops.";
+    raise("SLOW_OPS", `3 slow ops, oldest one blocked for 40 sec, ${daemons}`);
+    const status = await sample([[3, 5, 0]]);
+
+    expect(commandsOf(status)[0]).toContain("ceph tell osd.2 ops");
+    expect(screen(status)).toContain("the disk of osd.2 may hang");
   });
 
   test("explains slow requests of OSDs but not of a mon, and comes before slow heartbeats", async () => {
@@ -224,3 +263,10 @@ test.each([
     expect(remediesOf(await look())).toMatch(remedy);
   },
 );
+
+test("the SMART verdicts are listed as not checked", async () => {
+  const { look, setDisk } = await scene();
+  setDisk([0]);
+
+  expect(screen(await look())).toMatch(/Not checked: the disks' SMART verdicts.*\s+jackdaw disks/);
+});

@@ -149,6 +149,10 @@ function sayPlace(around: Surroundings, suspect: Suspect): string {
   return `${sayOsds(suspect)}: ${parts.filter(Boolean).join(", ")}`;
 }
 
+const helpWithHardware: Readonly<Advice> = advise(
+  "check the disk's SMART data and write cache, and the node's kernel log (docs/troubleshooting.md#it-is-slow)",
+);
+
 function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect): Problem {
   const { disk, readings } = suspect;
   const own = sayMs(readings.map(({ ms }) => ms));
@@ -163,15 +167,17 @@ function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect)
       helpWithOwnWork(seen),
       advise("check whether other programs load the node or the disk"),
       helpWithCpuLimit(around, suspect),
-      advise(
-        "check the disk's SMART data and write cache, and the node's kernel log (docs/troubleshooting.md#it-is-slow)",
-      ),
+      helpWithHardware,
       ...helpToReplace(seen, "if the disk stays slow", osdsOf(suspect).map(nameOf)),
     ]),
   };
 }
 
 const sayClass = (name: string) => (name === "" ? "" : ` of class ${name}`);
+
+const helpIfLoadIsLow: Readonly<Advice> = advise(
+  "if the load is low, check the disks' SMART data, and whether they suit Ceph (docs/troubleshooting.md#it-is-slow)",
+);
 
 function slowClassProblem(
   seen: Observed,
@@ -181,29 +187,28 @@ function slowClassProblem(
 ): Problem {
   const { disks = [], samples = [] } = seen.diskSamples ?? {};
   const ofClass = disks.filter(({ deviceClass }) => deviceClass === name);
-  // A disk that was idle or well in the first sample is no suspect, but may be slow now.
+  // A disk that was well in one sample is no suspect, but may be slow now.
   const count = ofClass.filter((disk) => (latestMs(disk, samples) ?? 0) >= slowFromMs(name)).length;
   const all = plural(count, "The only disk", `All ${count} disks`);
   const which = count === ofClass.length ? all : `${count} of ${ofClass.length} disks`;
-  const hasPeers = slow.some(({ readings }) => readings.some(({ peersMs }) => peersMs));
+  const areMostSlow = count > 1 && 2 * count > ofClass.length;
   const shown = slow.slice(0, mostShown);
   return {
     severity: "warning",
     code: "DisksSlow",
     summary: `${which}${sayClass(name)} ${plural(count, "needs", "need")} ${slowFromMs(name)} ms or more for a write`,
-    detail: hasPeers
-      ? "no single disk is to blame: the load may be too high for these disks"
-      : "no other disk of the class shows a latency, so the cause may be the disk or its load",
+    detail: areMostSlow
+      ? "most disks of the class are slow, so the load may be too high for them"
+      : `too few other disks of the class show a latency, so the cause may be ${plural(count, "the disk or its load", "these disks or their load")}`,
     evidence: shown.map(
       (each) => `${sayPlace(around, each)}: ${sayMs(each.readings.map(({ ms }) => ms))}`,
     ),
     help: helpOf([
       helpWithOwnWork(seen),
+      areMostSlow ? undefined : helpWithHardware,
       advise("see which claims cause the load", command`jackdaw volumes --io`),
       shown.map((each) => helpWithCpuLimit(around, each)).find(Boolean),
-      advise(
-        "if the load is low, check the disks' SMART data, and whether they suit Ceph (docs/troubleshooting.md#it-is-slow)",
-      ),
+      areMostSlow ? helpIfLoadIsLow : undefined,
     ]),
   };
 }
@@ -290,7 +295,12 @@ export function uncheckedDisks(seen: Observed): Advice[] {
   if (ceph.space === undefined || ceph.latencies === undefined || ceph.devices === undefined)
     return [advise("slow and worn disks, because no mgr has answered; to ask again", list)];
   const open = suspectsOf(seen).filter((suspect) => !staysSlow(suspect));
-  if (open.length === 0) return [];
   const names = sayObjects(open.flatMap(osdsOf).map(nameOf));
-  return [advise(`whether the high latency of ${names} lasts; to see it again`, list)];
+  const lasting = advise(`whether the high latency of ${names} lasts; to see it again`, list);
+  // Ceph stores SMART data only of a disk that has told its serial number
+  const mayHaveVerdicts = ceph.devices.some(({ daemons }) => daemons.length > 0);
+  return [
+    ...(open.length > 0 ? [lasting] : []),
+    ...(mayHaveVerdicts ? [advise("the disks' SMART verdicts; to read those of OSDs", list)] : []),
+  ];
 }

@@ -52,3 +52,8 @@ export function explainStalledPurge(bucket: string, left: number, words: string)
 export function explainPurgeInOutage(bucket: string, pools: readonly string[]): string {
   return `The deletion of bucket ${bucket} waits for inactive placement groups in ${sayObjects(pools)}; jackdaw status says what they need`;
 }
+
+/** Why a bucket whose count rises gets no purge. */
+export function explainGrowingBucket(bucket: string, objects: number): string {
+  return `Bucket ${bucket} is still growing, and has ${counted(objects, "object")}; its deletion goes on once you stop the clients that write to it`;
+}

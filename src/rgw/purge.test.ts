@@ -63,6 +63,15 @@ describe("the purge of a large bucket", () => {
     );
   });
 
+  test("is not repeated while clients write faster than RGW deletes", async () => {
+    const { world, remove, pass } = await withClaim();
+    const rgw = makeLarge(world, -10);
+    await remove(Claim, "apps/one");
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^Deleting: Bucket photos is still growing/);
+    expect(rgw.purges).toBe(1);
+  });
+
   test("waits while the store has inactive placement groups", async () => {
     const { world, kube, remove } = await withClaim();
     const rgw = makeLarge(world, 0);

@@ -11,7 +11,12 @@ import { observeHealth } from "../reconcile/health/observe.ts";
 import { done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import type { Meanings } from "../reconcile/status/meanings.ts";
-import { explainPurge, explainPurgeInOutage, explainStalledPurge } from "./explain.ts";
+import {
+  explainGrowingBucket,
+  explainPurge,
+  explainPurgeInOutage,
+  explainStalledPurge,
+} from "./explain.ts";
 import type { ReachedStore } from "./in-store.ts";
 import { poolsOfStore } from "./zone-pools.ts";
 
@@ -42,7 +47,7 @@ const sampleMs = 3000;
  *
  * RGW deletes object by object within the request, and goes on after the request has timed out. It
  * does not say whether a purge runs, and each further one would slow down all clients. So:
- * 1. A large bucket gets no purge while its count falls, or while inactive PGs could hold one up.
+ * 1. A large bucket gets no purge while its count changes, or inactive PGs could hold one up.
  * 2. Otherwise one is sent: the first, or one that replaces the purge of an RGW that has stopped.
  * 3. A purge without an answer is progress if the count has fallen meanwhile.
  *
@@ -74,6 +79,9 @@ export async function ensurePurge(
     await act.pause(sampleMs);
     const sample = await countAgain();
     if (sample < before) return progress(sample);
+    // clients that write can hide a running purge
+    if (sample > before)
+      return waiting("Deleting", explainGrowingBucket(bucket.bucket, sample), recheck.repair);
   }
   try {
     await purgeBucket(permit, gateway, path);

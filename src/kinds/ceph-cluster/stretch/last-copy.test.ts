@@ -174,3 +174,15 @@ describe("a site with one storage node", () => {
     expect(drained.isDone()).toBe(true);
   });
 });
+
+test("a site that can have only one copy is updated once the user accepts the pauses", async () => {
+  const devices = { node1: ["sdb", "sdc"], node3: ["sdb"], node4: ["sdb"] };
+  const { change, run, status, notUpdated } = await stretchScene(devices, "host");
+  await change(moreCpu);
+  expect(await run(90)).toMatchObject({ hasStalled: false });
+  expect(await status()).toContain("or add a storage node");
+
+  await change({ skipUpgradeChecks: true });
+  await run(120);
+  expect(await notUpdated()).toEqual([]);
+});

@@ -74,4 +74,13 @@ export const mutants = [
     test: createdAgain,
     named: "was removed",
   },
+  {
+    name: "rebuilt-mon-has-short-timeouts",
+    what: "a mon with a new store has other timeouts than its peers",
+    file: "src/kinds/ceph-cluster/mon/pod/mon.sh",
+    find: '[ -n "${CLUSTER_EXISTS:-}" ] || (',
+    put: "(",
+    test: "src/kinds/ceph-cluster/mon/pod/mon-script.test.ts",
+    named: "keeps the timeouts",
+  },
 ];

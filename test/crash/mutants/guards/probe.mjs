@@ -254,4 +254,13 @@ export const mutants = [
       "if (false)",
     ],
   ]),
+  {
+    name: "probe-accepts-a-fault",
+    what: "an acceptance hides a fault",
+    file: "src/cli/commands/probe/report.ts",
+    find: 'problem.severity === "warning" && howAccepted',
+    put: "howAccepted",
+    test: "src/cli/commands/probe/accepted.test.ts",
+    named: "but no fault",
+  },
 ];

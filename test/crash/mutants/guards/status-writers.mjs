@@ -28,4 +28,13 @@ export const mutants = [
     ["status-merge-starves", "a busy object", "mostAttempts = 4", "mostAttempts = 1"],
     ["status-merge-hides-a-change", "a further pass", "throw conflict;", "return true;"],
   ]),
+  {
+    name: "status-merge-ignores-a-new-spec",
+    what: "a status for an earlier spec is written",
+    file: "src/runtime/pass/status.ts",
+    find: "answer.newest.metadata.generation !== object.metadata.generation",
+    put: "false",
+    test: "src/runtime/pass/status.test.ts",
+    named: "an earlier spec",
+  },
 ];

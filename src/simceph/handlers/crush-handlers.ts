@@ -1,6 +1,6 @@
 import type { CrushMap, CrushRule, ReplicatedRule } from "../../ceph/commands/crush.ts";
 import type { OsdTree } from "../../ceph/commands/osd.ts";
-import { clashes, parsePlace } from "../state/crush-place.ts";
+import { clashes, dropBucket, parsePlace } from "../state/crush-place.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { firstProfile } from "../state/sim-pools.ts";
 import type { SimState } from "../state/sim-state.ts";
@@ -50,12 +50,14 @@ export const crushHandlers: Readonly<SimHandlers> = {
     changeOsdMap(call.state, call.now);
     return "";
   },
-  // a host exists here only while it has OSDs
   "osd crush rm": (call) => {
     const name = text(call, "name");
     const { nodes } = osdTree(call.state) as OsdTree;
     if (nodes.some((node) => node.name === name && node.children?.length))
       throw refuse(call, "ENOTEMPTY", `bucket '${name}' is not empty`);
+    if (!nodes.some((node) => node.name === name && node.id < 0)) return "";
+    dropBucket(call.state, name);
+    changeOsdMap(call.state, call.now);
     return "";
   },
   "osd crush rule dump": ({ state }) => state.crushRules,

@@ -24,8 +24,6 @@ const ciphers: readonly string[] = [
   "auth_preferred_cipher",
 ];
 
-const GiB = 1024 ** 3;
-
 /** Commands for status, monmap, quorum, versions and health. */
 export const monHandlers: Readonly<SimHandlers> = {
   status: (call) => status(call),
@@ -154,13 +152,13 @@ export const monTellHandlers: Readonly<SimHandlers> = {
 function status({ state, now }: SimCall): unknown {
   const osds = [...state.osds.values()];
   const up = osds.filter((osd) => osd.up);
-  const total = up.length * 8 * GiB;
+  const total = up.reduce((sum, osd) => sum + osd.sizeKib * 1024, 0);
   // the mons count these in their own map, without the mgr
   const remapped =
     state.pace === undefined
       ? []
       : pgStates(state).filter(({ state_name }) => state_name.includes("remapped"));
-  const used = Math.round(up.reduce((sum, osd) => sum + (osd.used ?? 0) * 8 * GiB, 0));
+  const used = Math.round(up.reduce((sum, osd) => sum + (osd.used ?? 0) * osd.sizeKib * 1024, 0));
   return {
     fsid: state.fsid,
     health: healthOf(state, false),

@@ -138,13 +138,14 @@ export function osdTree(state: SimState): unknown {
     return node;
   };
   bucket("root", "default");
-  for (const osd of byId(state)) {
-    let child = osd.id;
-    for (const [type, name] of [...osd.location].sort(
+  const emptied = (state.emptiedPlaces ?? []).map((location) => ({ id: undefined, location }));
+  for (const item of [...byId(state), ...emptied]) {
+    let child = item.id;
+    for (const [type, name] of [...item.location].sort(
       ([a], [b]) => (bucketTypes[a] ?? 1) - (bucketTypes[b] ?? 1),
     )) {
       const node = bucket(type, name);
-      if (!node.children.includes(child)) node.children.push(child);
+      if (child !== undefined && !node.children.includes(child)) node.children.push(child);
       child = node.id;
     }
   }
@@ -234,7 +235,7 @@ export function osdMetadata(osd: SimOsd): unknown {
     ceph_version: fullVersion(osd.version),
     ceph_version_short: osd.version,
     default_device_class: osd.deviceClass,
-    bluestore_bdev_size: String(8 * 1024 ** 3),
+    bluestore_bdev_size: String(osd.sizeKib * 1024),
     osd_objectstore: "bluestore",
     ...(osd.disk && {
       bluestore_bdev_devices: osd.disk.name,

@@ -1,4 +1,5 @@
 import { CephError } from "../../ceph/ceph-error.ts";
+import { allPlaces, keepBuckets } from "../state/crush-place.ts";
 import { markOsd } from "../state/data-moves.ts";
 import { changeOsdMap } from "../state/observe.ts";
 import { isMgrNew, pgsOfMgr } from "../state/pg-reports.ts";
@@ -375,6 +376,7 @@ function remove(call: SimCall, isInUse: (osd: SimOsd) => boolean): string {
   if (osd === undefined) return "";
   if (isInUse(osd)) throw refuse(call, "EBUSY", `osd.${id} is not \`down\`.`);
   call.state.osds.delete(id);
+  keepBuckets(call.state, osd.location);
   call.state.configKeys.delete(passphraseKeyOf(osd));
   for (const entity of [`osd.${id}`, lockboxOf(osd)]) call.state.entities.delete(entity);
   changeOsdMap(call.state, call.now);
@@ -427,12 +429,10 @@ function bucketFlags(call: SimCall, isSet: boolean): string {
   const flags = text(call, "flags").split(",");
   const unknown = flags.find((name) => !flagsOfBuckets.includes(name));
   if (unknown !== undefined) throw refuse(call, "EINVAL", `unrecognized flag '${unknown}'`);
-  const buckets = new Set(
-    [...state.osds.values()].flatMap((osd) => [
-      `osd.${osd.id}`,
-      ...osd.location.map(([, name]) => name),
-    ]),
-  );
+  const buckets = new Set([
+    ...[...state.osds.keys()].map((id) => `osd.${id}`),
+    ...allPlaces(state).flatMap((place) => place.map(([, name]) => name)),
+  ]);
   if (list(call, "who").length === 0)
     throw refuse(call, "EINVAL", "must specify at least one or more targets to set/unset");
   for (const name of list(call, "who")) {

@@ -1,4 +1,5 @@
 import { type Container, familyOf, type IpFamily, type Pod } from "../../kube/index.ts";
+import type { DaemonView } from "./daemon-view.ts";
 
 /**
  * The address family that the start script of a daemon selects; undefined if the daemon finds its
@@ -16,6 +17,7 @@ export function chosenFamily(container: Container | undefined): IpFamily | undef
  * only one address, Ceph announces the unspecified address of the other family first.
  */
 export function daemonAddress(
+  view: DaemonView,
   pod: Pod,
   container: Container | undefined,
   announced: string | undefined,
@@ -43,6 +45,7 @@ export function daemonAddress(
   }
   if (pod.spec?.hostNetwork === true || podIP === "") return announced;
   const isBehindService =
+    view.forwards?.(announced, pod) !== false &&
     !hostIPs.some(({ ip }) => ip === announced) &&
     address !== undefined &&
     familyOf(address) === familyOf(announced);

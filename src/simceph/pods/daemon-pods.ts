@@ -69,6 +69,7 @@ function daemonPod(
   const container =
     pod.spec?.containers.find((candidate) => candidate.name === type) ?? pod.spec?.containers[0];
   const address = daemonAddress(
+    view,
     pod,
     container,
     type === "mon" ? flag(container, "--public-addr") : undefined,

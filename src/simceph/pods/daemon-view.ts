@@ -8,6 +8,7 @@ import {
   Pod as PodKind,
   type Secret,
   Secret as SecretKind,
+  Service,
 } from "../../kube/index.ts";
 import { hasPower, isConnected, type KubeStore, nodeIps, typedStore } from "../../simkube/index.ts";
 
@@ -24,6 +25,8 @@ export interface DaemonView {
   ):
     | { readonly isConnected: boolean; readonly hasKubelet: boolean; readonly bootID: string }
     | undefined;
+  /** Whether a Service forwards this address to a Pod; if absent, every address has a Service. */
+  forwards?(address: string, pod: Pod): boolean;
   /** Changes whenever the Pods may have changed; if absent, they are read for each command. */
   version?(): number;
 }
@@ -55,7 +58,7 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
   for (const pod of store.list(PodKind)) note(pod, true);
   kubeStore.subscribe((resource, { object, type }) => {
     if (resource.kind === "Pod") note(object, type !== "deleted");
-    if (resource.kind === "Node") version += 1;
+    if (resource.kind === "Node" || resource.kind === "Service") version += 1;
   });
   const runs = (pod: Pod): boolean => {
     const node = pod.spec?.nodeName ? store.get(NodeKind, { name: pod.spec.nodeName }) : undefined;
@@ -76,6 +79,14 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
         }
       );
     },
+    forwards: (address, { metadata: { namespace, labels = {} } }) =>
+      store
+        .list(Service, namespace)
+        .filter(({ spec }) => spec?.clusterIP === address)
+        .flatMap(({ spec }) => (spec?.selector === undefined ? [] : [spec.selector]))
+        .some((selector) =>
+          Object.entries(selector).every(([key, value]) => labels[key] === value),
+        ),
     version: () => version,
   };
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { CephError } from "../../ceph/ceph-error.ts";
 import type { Node } from "../../kube/index.ts";
-import type { SimState } from "../state/sim-state.ts";
+import type { SimOsd, SimState } from "../state/sim-state.ts";
 import type { OsdContent, SimDisk, SimDisks } from "./sim-disks.ts";
 
 /** What a Job needs to create OSDs. */
@@ -56,6 +56,7 @@ export function createOsd(
     disks.write(node, disk, { type: "osd", fsid, uuid, id, usesGiB: disk.sizeGiB, ...more });
     const osd = clusterOf(fsid)?.osds.get(id);
     if (osd !== undefined && asked.deviceClass) osd.deviceClass = asked.deviceClass;
+    if (osd !== undefined) takeSize(osd, disk);
     const key = clusterOf(fsid)?.entities.get(`osd.${id}`)?.key;
     if (key !== undefined) disk.osdKey = key;
     return undefined;
@@ -63,6 +64,16 @@ export function createOsd(
     if (!(error instanceof CephError)) throw error;
     return ["cephRefused", error.prefix, error.code, error.words];
   }
+}
+
+/**
+ * An OSD weighs its size in TiB, to four decimals. One with the id of a destroyed OSD keeps the
+ * former weight, unless its disk is smaller.
+ */
+function takeSize(osd: SimOsd, { sizeGiB }: SimDisk): void {
+  const weight = Number((sizeGiB / 1024).toFixed(4));
+  osd.sizeKib = Math.round(sizeGiB * 2 ** 20);
+  if (osd.isRecreated !== true || osd.crushWeight > 1.02 * weight) osd.crushWeight = weight;
 }
 
 /** The ids of Ceph's OSDs that have run, by their uuids. No new OSD gets such a uuid. */

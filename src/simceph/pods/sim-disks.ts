@@ -118,7 +118,7 @@ export type SimDisksState = ReadonlyMap<string, SimDisk>;
 
 /**
  * Parses `sdb sdc:20 nvme0n1@ssd sdd=ext4 sde=!mounted sdf#serial sdf1`: names, serial numbers,
- * sizes in GiB (default 10), device classes (default hdd), file systems, and other obstacles (see
+ * sizes in GiB (default 8), device classes (default hdd), file systems, and other obstacles (see
  * `obstacles`).
  */
 export function parseDisks(text: string): SimDisk[] {
@@ -131,7 +131,7 @@ export function parseDisks(text: string): SimDisk[] {
       return {
         name,
         ...(serial === undefined ? {} : { serial }),
-        sizeGiB: size === undefined ? 10 : Number(size),
+        sizeGiB: size === undefined ? 8 : Number(size),
         ...(deviceClass === undefined ? {} : { deviceClass }),
         content: contentOf(filesystem),
       };

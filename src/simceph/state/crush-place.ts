@@ -39,13 +39,35 @@ export function clashes(state: SimState, osd: SimOsd, asked: CrushPlace): boolea
   return false;
 }
 
-/**
- * The type of the bucket with this name. A bucket exists while it has OSDs, and the first root
- * always.
- */
+/** The places of all OSDs, and the buckets that OSDs have left. */
+export function allPlaces({ osds, emptiedPlaces = [] }: SimState): CrushPlace[] {
+  return [...[...osds.values()].map(({ location }) => location), ...emptiedPlaces];
+}
+
+const hasBucket = (place: CrushPlace, name: string | undefined) =>
+  place.some(([, each]) => each === name);
+
+/** Keeps the buckets of a place that an OSD has just left, and forgets those that have OSDs again. */
+export function keepBuckets(state: SimState, left: CrushPlace): void {
+  const osds = [...state.osds.values()];
+  const isEmpty = (place: CrushPlace) => {
+    const [lowest] = upwardOf(place);
+    return lowest !== undefined && !osds.some(({ location }) => hasBucket(location, lowest[1]));
+  };
+  state.emptiedPlaces = [...(state.emptiedPlaces ?? []), left].filter(isEmpty);
+}
+
+/** Removes an empty bucket with its flags; its parents stay. */
+export function dropBucket(state: SimState, name: string): void {
+  const places = state.emptiedPlaces ?? [];
+  state.emptiedPlaces = places.map((place) => place.filter(([, each]) => each !== name));
+  state.crushNodeFlags.delete(name);
+}
+
+/** The type of the bucket with this name. The first root always exists. */
 function typeOf(state: SimState, name: string): string | undefined {
   if (name === "default") return "root";
-  for (const { location } of state.osds.values())
+  for (const location of allPlaces(state))
     for (const [type, each] of location) if (each === name) return type;
   return undefined;
 }
@@ -57,15 +79,15 @@ function typeOf(state: SimState, name: string): string | undefined {
  */
 export function placeOf(state: SimState, osd: SimOsd, asked: CrushPlace): CrushPlace {
   const upward = upwardOf(asked);
-  const isIn = ({ location }: SimOsd, [type, name]: CrushPlace[number]) =>
+  const isIn = (location: CrushPlace, [type, name]: CrushPlace[number]) =>
     location.some((each) => each[0] === type && each[1] === name);
   const [lowest] = upward;
-  if (lowest !== undefined && isIn(osd, lowest)) return osd.location;
+  if (lowest !== undefined && isIn(osd.location, lowest)) return osd.location;
   for (const bucket of upward) {
-    const other = [...state.osds.values()].find((each) => each !== osd && isIn(each, bucket));
+    const other = allPlaces(state).find((each) => each !== osd.location && isIn(each, bucket));
     if (other === undefined) continue;
     const place = [
-      ...other.location.filter((each) => rank(each) >= rank(bucket)),
+      ...other.filter((each) => rank(each) >= rank(bucket)),
       ...asked.filter((each) => rank(each) < rank(bucket)),
     ];
     // root and host first, in the order in which OSDs report them

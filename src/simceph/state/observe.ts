@@ -1,7 +1,7 @@
 import { msgr1Port, msgr2Port, parseMonHost } from "../../ceph/mon-host.ts";
 import { type DaemonPod, daemonPods, type SimDaemonType } from "../pods/daemon-pods.ts";
 import type { DaemonView } from "../pods/daemon-view.ts";
-import { type CrushPlace, placeOf, updatesCrushOnStart } from "./crush-place.ts";
+import { type CrushPlace, keepBuckets, placeOf, updatesCrushOnStart } from "./crush-place.ts";
 import { advanceMoves, catchUp, markOsd } from "./data-moves.ts";
 import { assignRanks, observeMdss } from "./mds.ts";
 import { advanceReports, changeMgr, delayReports } from "./pg-reports.ts";
@@ -238,10 +238,15 @@ function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): 
     const isFirst = osd.upFrom === 0 || osd.isRecreated === true;
     delete osd.isRecreated;
     osd.upFrom = state.osdEpoch;
-    if (pod !== undefined && updatesCrushOnStart(state))
-      osd.location = placeOf(state, osd, askedPlace(pod));
+    if (pod !== undefined && updatesCrushOnStart(state)) takePlace(state, osd, pod);
     if (isFirst && !state.osdFlags.has("noin")) markOsd(state, osd, true, now);
   }
+}
+
+function takePlace(state: SimState, osd: SimOsd, pod: DaemonPod): void {
+  const before = osd.location;
+  osd.location = placeOf(state, osd, askedPlace(pod));
+  if (osd.location !== before) keepBuckets(state, before);
 }
 
 /** An OSD answers its probe before it is up. */

@@ -77,6 +77,8 @@ export interface SimState {
   readonly osdFlags: Set<string>;
   /** Flags of CRUSH buckets and single OSDs, by name. */
   readonly crushNodeFlags: Map<string, ReadonlySet<string>>;
+  /** The places that their last OSD has left. Ceph keeps a bucket until somebody removes it. */
+  emptiedPlaces?: SimOsd["location"][];
   readonly osdRatios: { full: number; backfillfull: number; nearfull: number };
   requireOsdRelease: string;
   /** A changed pool is replaced, not modified. */

@@ -1,6 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { authGet } from "../../../src/ceph/commands/auth.ts";
 import { clusterStatus } from "../../../src/ceph/commands/cluster.ts";
+import { removeBucket } from "../../../src/ceph/commands/crush.ts";
 import {
   destroyOsd,
   hasHadOsd,
@@ -9,6 +10,7 @@ import {
   osdDump,
   osdMapTime,
   osdOkToStop,
+  osdTree,
   purgeOsd,
 } from "../../../src/ceph/commands/osd.ts";
 import { unservedPgs } from "../../../src/ceph/commands/pg.ts";
@@ -33,6 +35,8 @@ export function osdRows(subject: () => GuardSubject): void {
     checkDestroyed(subject()));
   test("the map remembers the id of a purged OSD, and a new OSD takes the lowest free one", () =>
     checkPurged(subject()));
+  test("a host outlasts its last OSD, and keeps its flags until it is removed", () =>
+    checkEmptyHost(subject()));
 }
 
 const entryOf = async ({ ceph }: GuardSubject, id: number): Promise<OsdMapEntry | undefined> =>
@@ -166,4 +170,22 @@ async function checkPurged(subject: GuardSubject): Promise<void> {
   expect(await authGet(ceph, "osd.1")).toBeUndefined();
   expect(await newOsd(subject, 5)).toEqual({ osdid: 1 });
   expect(await entryOf(subject, 1)).toMatchObject({ up_from: 0 });
+}
+
+async function checkEmptyHost(subject: GuardSubject): Promise<void> {
+  const { ceph } = subject;
+  const hosts = async () => (await osdTree(ceph)).nodes.filter(({ type }) => type === "host");
+  const name = (await hosts()).find(({ children }) => children?.includes(2))?.name ?? "";
+  await stopOsd(subject, 2);
+
+  await purgeOsd(permitted(ceph), 2);
+
+  expect(await hosts()).toContainEqual(expect.objectContaining({ name, children: [] }));
+  await ceph.command({ prefix: "osd set-group", flags: "noout", who: [name] });
+  expect((await osdDump(ceph)).crush_node_flags).toEqual({ [name]: ["noout"] });
+
+  await removeBucket(ceph, name);
+
+  expect(await hosts()).not.toContainEqual(expect.objectContaining({ name }));
+  expect((await osdDump(ceph)).crush_node_flags).toEqual({});
 }

@@ -154,7 +154,7 @@ export const nodeWorkloads: readonly Workload[] = [
       const node = world.user.get(Node, { name: "node1" });
       const contents =
         node === undefined ? [] : world.sim.disks.on(node).map(({ content }) => content);
-      if (!contents.some((content) => content.type === "osd" && content.usesGiB === 30))
+      if (!contents.some((content) => content.type === "osd" && content.usesGiB === 28))
         return "the OSD does not use its whole disk";
       const weight = world.sim.ceph.state()?.osds.get(0)?.crushWeight ?? 0;
       return weight > 0.02 ? undefined : `the OSD has the weight ${weight} of the smaller disk`;

@@ -117,7 +117,7 @@ describe("a metadata device", () => {
     });
 
     expect((await placedOsds(world)).map(({ device }) => device)).toEqual(["/dev/sdb", "/dev/sdc"]);
-    expect(await sizes(world)).toEqual([5120, 5120]);
+    expect(await sizes(world)).toEqual([4096, 4096]);
   });
 
   test("gives each OSD the sizes of its device, and none to a device that takes it back", async () => {

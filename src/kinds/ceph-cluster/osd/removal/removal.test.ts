@@ -85,6 +85,21 @@ describe("the replacement of an OSD", () => {
     });
   });
 
+  test.each([
+    { sizeGiB: 2048, crushWeight: 1 },
+    { sizeGiB: 512, crushWeight: 0.5 },
+  ])("of 1 TiB gives a disk of $sizeGiB GiB the weight $crushWeight", async (disk) => {
+    const world = await osdWorld([...three, "sdb#d:1024"], all);
+    const [id = -1] = await idsOn(world, "node4");
+    await request(world, "replace", id);
+    await setDisks(world, "node4", `sdb#new:${disk.sizeGiB}`);
+
+    expect(inCeph(world, id)).toMatchObject({
+      sizeKib: disk.sizeGiB * 2 ** 20,
+      crushWeight: disk.crushWeight,
+    });
+  });
+
   test("keeps the id for its own node", async () => {
     const world = await osdWorld(four, all);
     const [id = -1] = await idsOn(world, "node4");

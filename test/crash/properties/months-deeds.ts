@@ -1,8 +1,11 @@
 // What the errands of the months have in common.
 
-import { Node } from "../../../src/kube/kinds.ts";
+import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { Node, Pod } from "../../../src/kube/kinds.ts";
 import { hasPower, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
-import type { Errand, Life } from "./months-life.ts";
+import { drainNode } from "../../support/drain-node.ts";
+import { type Errand, hour, type Life } from "./months-life.ts";
+import { namespace } from "./months-site.ts";
 
 /**
  * `which` chooses a node or an OSD, and `forMs` says how long the node is off, or the fault lasts.
@@ -12,7 +15,7 @@ export interface Choice {
   readonly forMs: number;
 }
 
-export const nodeOf = ({ site }: Life, which: number) => `node${(which % site.nodes) + 1}`;
+export const nodeOf = ({ nodes }: Life, which: number) => nodes[which % nodes.length] ?? "";
 
 export function annotate(life: Life, name: string, key: string, value: string): void {
   life.user.change(Node, life.node(name), (it) => ({
@@ -50,4 +53,28 @@ export function* awaited<T>(command: Promise<T>): Generator<() => boolean, T> {
   if (end.result?.status !== "fulfilled")
     throw new Error("a command has failed", { cause: end.result?.reason });
   return end.result.value;
+}
+
+export function edit(life: Life, spec: CephClusterSpec): void {
+  life.note(`the spec gets ${JSON.stringify(spec).slice(0, 100)}`);
+  life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
+}
+
+/** Gives whether the drain has ended; the user gives it up after an hour. */
+export function* drained(life: Life, name: string): Generator<() => boolean, boolean> {
+  life.note(`${name} is drained`);
+  const pods = life.user.list(Pod, namespace).filter(({ spec }) => spec?.nodeName === name);
+  const daemons = new Set(
+    pods.map(
+      ({ metadata: { labels = {} } }) =>
+        `${labels["ceph_daemon_type"] ?? ""}.${labels["ceph_daemon_id"] ?? ""}`,
+    ),
+  );
+  const drain = drainNode(life.world.sim.store, life.world.clock, name);
+  const givenUpAt = life.now + hour;
+  life.drains.set(name, { drain, daemons });
+  yield () => drain.isDone() || life.now >= givenUpAt;
+  drain.stop();
+  life.drains.delete(name);
+  return drain.isDone();
 }

@@ -51,6 +51,14 @@ export class Life {
   failedAt = 0;
   /** Until then, new Pods of mgrs do not become ready. */
   mgrsStartAt = 0;
+  /** The changes of shape that have not ended; the first is under way. */
+  readonly changes: Errand[] = [];
+  /** The node that the user is removing, with its OSDs. */
+  leaving: string | undefined;
+  /** Whether the change under way asks for new mons. */
+  movesMons = false;
+  /** How many nodes have joined since the beginning. */
+  joined = 0;
   /** What happened, for the report of a failure. */
   readonly diary: string[] = [];
   watcher: Watcher | undefined;
@@ -103,8 +111,16 @@ export class Life {
     return this.user.get(ConfigMap, { namespace, name: "jackdaw-shutdown" }) !== undefined;
   }
 
-  get isBusy(): boolean {
-    return this.#errands.size > 0;
+  get errandCount(): number {
+    return this.#errands.size;
+  }
+
+  /** The names of the present nodes. */
+  get nodes(): string[] {
+    return this.user
+      .list(Node)
+      .flatMap(({ metadata }) => metadata.name ?? [])
+      .sort();
   }
 
   node(name: string): Node {

@@ -1,4 +1,10 @@
-import { Deployment, Node, type Pod } from "../../../src/kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Node,
+  type Pod,
+  PodDisruptionBudget,
+} from "../../../src/kube/kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { pgStates, poolsThatNeed } from "../../../src/simceph/state/placement-groups.ts";
@@ -51,6 +57,7 @@ export function watchNeeds(life: Life): Watcher {
         if (
           kind === "Deployment" &&
           type === "added" &&
+          !life.movesMons &&
           object.metadata.labels?.["app"] === "rook-ceph-mon"
         )
           broken.push(...judgeNewMon(life, (id) => lasted.get(outOfQuorum(id)) ?? 0));
@@ -58,7 +65,10 @@ export function watchNeeds(life: Life): Watcher {
     },
     check: (ms) => {
       const purged = [...osds.values()].filter(
-        ({ id, uuid }) => life.ceph.osds.get(id)?.uuid !== uuid && !life.deadDisks.has(uuid),
+        ({ id, uuid, hostname }) =>
+          life.ceph.osds.get(id)?.uuid !== uuid &&
+          !life.deadDisks.has(uuid) &&
+          hostname !== life.leaving,
       );
       osds = new Map(life.ceph.osds);
       broken.push(
@@ -197,9 +207,8 @@ function monsOut(life: Life): (readonly [id: string, node: Node])[] {
   return life.user.list(Deployment, namespace).flatMap(({ metadata, spec }) => {
     const id = metadata.labels?.["mon"];
     if (id === undefined || life.ceph.quorum.includes(id)) return [];
-    return [
-      [id, life.node(spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "")] as const,
-    ];
+    const name = spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"] ?? "";
+    return life.nodes.includes(name) ? [[id, life.node(name)] as const] : [];
   });
 }
 
@@ -235,4 +244,31 @@ function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
     return (isDrained || !isInService(node)) && outForMs(id) >= promisedMs - noticedAfterMs;
   });
   return isLost ? [] : ["a mon was created, although none is lost"];
+}
+
+/** What keeps the cluster from being whole. The node that is leaving may be cordoned. */
+export function lacksOf(life: Life): string[] {
+  const { ceph, cluster } = life;
+  const budget = life.user.get(PodDisruptionBudget, { namespace, name: "rook-ceph-osd" });
+  const lacks = {
+    "the cluster is not Ready":
+      cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status !== "True",
+    "an OSD is down": [...ceph.osds.values()].some(({ up }) => !up),
+    "PGs are not clean": pgStates(ceph).some(({ state_name }) => state_name !== "active+clean"),
+    "there are not three mons": ceph.quorum.length !== 3 || ceph.mons.length !== 3,
+    "a node is still fenced":
+      life.user.list(Node).some(isOutOfService) || (ceph.blocklist?.size ?? 0) > 0,
+    "a fence is still recorded":
+      Object.keys(life.user.get(ConfigMap, { namespace, name: "jackdaw-fences" })?.data ?? {})
+        .length > 0,
+    "noout is still set": ceph.crushNodeFlags.size > 0 || ceph.osdFlags.has("noout"),
+    "a node is cordoned": life.nodes.some(
+      (name) => name !== life.leaving && life.node(name).spec?.unschedulable === true,
+    ),
+    "no drain is possible": budget?.status?.disruptionsAllowed !== 1,
+    "an OSD has another version": [...ceph.osds.values()].some(
+      ({ version }) => cluster.spec.cephVersion?.image?.endsWith(version) !== true,
+    ),
+  };
+  return Object.entries(lacks).flatMap(([what, isSo]) => (isSo ? what : []));
 }

@@ -1,8 +1,9 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Node } from "../../../src/kube/kinds.ts";
+import { newNode, runningNodeStatus, typedStore } from "../../../src/simkube/index.ts";
 import { claimTemplate, patchSpec } from "../../support/osd-world.ts";
-import { createTestWorld, type TestWorldState } from "../../support/test-world.ts";
+import { createTestWorld, type TestWorld, type TestWorldState } from "../../support/test-world.ts";
 
 /** A cluster with budgets and at least three failure domains. */
 export interface Site {
@@ -11,11 +12,13 @@ export interface Site {
   readonly osdsEach: number;
   readonly on: "disks" | "claims";
   readonly mgrs: number;
+  /** It began on one node, with one copy. */
+  readonly hasGrown?: true;
 }
 
 export const sites: readonly Site[] = [
   { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 },
-  { nodes: 3, osdsEach: 2, on: "disks", mgrs: 2 },
+  { nodes: 3, osdsEach: 2, on: "disks", mgrs: 2, hasGrown: true },
   { nodes: 4, osdsEach: 1, on: "disks", mgrs: 2 },
   { nodes: 5, osdsEach: 2, on: "disks", mgrs: 1 },
   { nodes: 3, osdsEach: 2, on: "claims", mgrs: 1 },
@@ -24,7 +27,21 @@ export const sites: readonly Site[] = [
 
 export const namespace = "rook-ceph";
 export const zoneLabel = "topology.kubernetes.io/zone";
-const zones = ["a", "b", "c"];
+export const zones = ["a", "b", "c"];
+
+/** 4 for `node4`. */
+export const numberOf = (node: string): number => Number(node.slice("node".length));
+
+/** On claims, the nodes' numbers take turns among the zones. */
+export const zoneIndexOf = (node: string): number => (numberOf(node) - 1) % zones.length;
+
+/** A node's disk with this index. Its serial number lets it keep its data under another node. */
+export const diskOf = (node: string, index: number): string =>
+  `sd${String.fromCodePoint(98 + index)}#${node}-${index}`;
+
+/** The disks with which a node begins. */
+export const disksOf = (node: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => diskOf(node, index));
 
 /** The sets of a site on claims, with so many OSDs in each zone. */
 export function setsOf(counts: readonly number[]): NonNullable<CephClusterSpec["storage"]> {
@@ -55,7 +72,7 @@ export function readySite(site: Site): Promise<TestWorldState> {
   return state;
 }
 
-async function build({ nodes, osdsEach, on, mgrs }: Site): Promise<TestWorldState> {
+async function build({ nodes, osdsEach, on, mgrs, hasGrown }: Site): Promise<TestWorldState> {
   const names = Array.from({ length: nodes }, (_, n) => `node${n + 1}`);
   const spec: CephClusterSpec = {
     mon: { count: 3 },
@@ -68,9 +85,11 @@ async function build({ nodes, osdsEach, on, mgrs }: Site): Promise<TestWorldStat
   };
   const disks =
     on === "disks"
-      ? Object.fromEntries(names.map((name) => [name, ["sdb", "sdc"].slice(0, osdsEach).join(" ")]))
+      ? Object.fromEntries(names.map((name) => [name, disksOf(name, osdsEach).join(" ")]))
       : {};
-  const world = await createTestWorld({ devices: {}, nodes, disks, spec });
+  const world = hasGrown
+    ? await growFromOneNode(spec, disks)
+    : await createTestWorld({ devices: {}, nodes, disks, spec });
   if (on === "claims") {
     for (const [index, name] of names.entries())
       await world.kube.mergePatch(
@@ -79,18 +98,53 @@ async function build({ nodes, osdsEach, on, mgrs }: Site): Promise<TestWorldStat
         { metadata: { labels: { [zoneLabel]: zones[index % 3] } } },
       );
     await patchSpec(world, { storage: setsOf(zones.map(() => osdsEach)) });
-    await world.kube.create(CephBlockPool, {
-      apiVersion: "ceph.rook.io/v1",
-      kind: "CephBlockPool",
-      metadata: { namespace, name: "builtin-mgr" },
-      spec: {
-        name: ".mgr",
-        failureDomain: "zone",
-        enableCrushUpdates: true,
-        replicated: { size: 3 },
-      },
-    });
+    await spreadMgrPool(world, "zone");
   }
   await world.settle();
   return world.save();
+}
+
+async function spreadMgrPool({ kube }: TestWorld, failureDomain: string): Promise<void> {
+  await kube.create(CephBlockPool, {
+    apiVersion: "ceph.rook.io/v1",
+    kind: "CephBlockPool",
+    metadata: { namespace, name: "builtin-mgr" },
+    spec: { name: ".mgr", failureDomain, enableCrushUpdates: true, replicated: { size: 3 } },
+  });
+}
+
+/** Starts like the quick start on the first node, and grows as the manual says. */
+async function growFromOneNode(
+  spec: CephClusterSpec,
+  { node1 = "", ...others }: Readonly<Record<string, string>>,
+): Promise<TestWorld> {
+  const single = { count: 1, allowMultiplePerNode: true };
+  const withCopies = (size: string) => ({ global: { osd_pool_default_size: size } });
+  const world = await createTestWorld({
+    devices: {},
+    nodes: 1,
+    disks: { node1 },
+    spec: { ...spec, mon: single, mgr: single, cephConfig: withCopies("1") },
+  });
+  await world.settle();
+  for (const [name, disks] of Object.entries(others)) createNode(world, name, { disks });
+  await patchSpec(world, {
+    mon: { ...spec.mon, allowMultiplePerNode: false },
+    mgr: { ...spec.mgr, allowMultiplePerNode: false },
+    cephConfig: withCopies("3"),
+  });
+  await spreadMgrPool(world, "host");
+  return world;
+}
+
+/** A node joins Kubernetes. */
+export function createNode(
+  { sim, clock }: TestWorld,
+  name: string,
+  storage: { readonly disks: string } | { readonly zone: string },
+): void {
+  const store = typedStore(sim.store);
+  const address = `192.0.2.${numberOf(name)}`;
+  const node = store.create(Node, newNode(name, { address, disks: "", ...storage }));
+  store.setStatus(Node, node, runningNodeStatus([address], clock.now()));
 }

@@ -1,21 +1,24 @@
 import * as fc from "fast-check";
-import { CephCluster, type CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { shutDown } from "../../../src/cli/commands/shutdown/shutdown.ts";
 import { start } from "../../../src/cli/commands/shutdown/start.ts";
-import {
-  ConfigMap,
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-  PodDisruptionBudget,
-} from "../../../src/kube/kinds.ts";
+import { PersistentVolumeClaim, Pod } from "../../../src/kube/kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
-import { disksAnnotation, isOutOfService } from "../../../src/simkube/controllers/nodes.ts";
-import { cordon, drainNode } from "../../support/drain-node.ts";
+import { disksAnnotation } from "../../../src/simkube/controllers/nodes.ts";
+import { cordon } from "../../support/drain-node.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
-import { annotate, awaited, type Choice, isFree, loseNode, nodeOf, power } from "./months-deeds.ts";
+import {
+  annotate,
+  awaited,
+  type Choice,
+  drained,
+  edit,
+  isFree,
+  loseNode,
+  nodeOf,
+  power,
+} from "./months-deeds.ts";
 import { fenceErrands } from "./months-fences.ts";
 import {
   day,
@@ -27,8 +30,9 @@ import {
   minute,
   second,
 } from "./months-life.ts";
-import { watchNeeds } from "./months-needs.ts";
-import { namespace, type Site, setsOf, sites } from "./months-site.ts";
+import { lacksOf, watchNeeds } from "./months-needs.ts";
+import { shapeErrands } from "./months-shapes.ts";
+import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
 
 /** Something that happens to a cluster. */
 interface Deed extends Choice {
@@ -40,32 +44,11 @@ interface Deed extends Choice {
 const isComplete = ({ ceph }: Life) =>
   pgStates(ceph).every(({ state_name }) => !/undersized|degraded|unknown/.test(state_name));
 
-function edit(life: Life, spec: CephClusterSpec): void {
-  life.note(`the spec gets ${JSON.stringify(spec).slice(0, 100)}`);
-  life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
-}
-
-/**
- * A drain, a repair, and an uncordon. The user gives up a drain that has not ended after an hour.
- */
+/** A drain, a repair, and an uncordon. */
 function* maintain(life: Life, { which, forMs }: Deed): Errand {
   const name = nodeOf(life, which);
   if (!isFree(life, name)) return;
-  life.note(`${name} is drained`);
-  const pods = life.user.list(Pod, namespace).filter(({ spec }) => spec?.nodeName === name);
-  const daemons = new Set(
-    pods.map(
-      ({ metadata: { labels = {} } }) =>
-        `${labels["ceph_daemon_type"] ?? ""}.${labels["ceph_daemon_id"] ?? ""}`,
-    ),
-  );
-  const drain = drainNode(life.world.sim.store, life.world.clock, name);
-  const givenUpAt = life.now + hour;
-  life.drains.set(name, { drain, daemons });
-  yield () => drain.isDone() || life.now >= givenUpAt;
-  drain.stop();
-  life.drains.delete(name);
-  if (drain.isDone()) {
+  if (yield* drained(life, name)) {
     power(life, name, "off");
     yield forMs;
     power(life, name, "on");
@@ -75,22 +58,17 @@ function* maintain(life: Life, { which, forMs }: Deed): Errand {
   cordon(life.user, name, false);
 }
 
-function* addDisk(life: Life, which: number): Errand {
+function* addDisk(life: Life, name: string): Errand {
   if (life.site.on === "claims") {
     const sets = life.cluster.spec.storage?.storageClassDeviceSets ?? [];
     return edit(life, {
-      storage: setsOf(sets.map(({ count }, zone) => count + Number(zone === which % 3))),
+      storage: setsOf(sets.map(({ count }, zone) => count + Number(zone === zoneIndexOf(name)))),
     });
   }
-  const name = nodeOf(life, which);
+  if (name === life.leaving) return;
   const disks = (life.node(name).metadata.annotations?.[disksAnnotation] ?? "").split(" ");
   life.note(`${name} gets a disk`);
-  annotate(
-    life,
-    name,
-    disksAnnotation,
-    [...disks, `sd${String.fromCodePoint(98 + disks.length)}`].join(" "),
-  );
+  annotate(life, name, disksAnnotation, [...disks, diskOf(name, disks.length)].join(" "));
   yield 0;
 }
 
@@ -107,7 +85,7 @@ function* shutDownAll(life: Life, { which, forMs }: Deed): Errand {
   const options = { timeoutMs: minute, isForced: false, ignoresBudgets: false, isDryRun: false };
   // the applications' Pods have no controller
   yield* awaited(shutDown(tools(), { ...options, isForced: true }));
-  for (let n = 0; n < life.site.nodes; n += 1)
+  for (let n = 0; n < life.nodes.length; n += 1)
     life.start(loseNode(life, nodeOf(life, which + n), forMs + (n === 0 ? 15 * minute : 0)));
   yield forMs;
   if ((yield* awaited(start(tools(), options))) === 0) return;
@@ -130,9 +108,10 @@ const errands = {
   },
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
   ...fenceErrands,
+  ...shapeErrands,
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
-    for (let n = 0; n < life.site.nodes; n += 1)
+    for (let n = 0; n < life.nodes.length; n += 1)
       life.start(loseNode(life, nodeOf(life, which + n), forMs + Math.min(n, 2) * 4 * minute));
     yield 0;
   },
@@ -151,9 +130,9 @@ const errands = {
     life.deadDisks.set(osd.uuid, pod.metadata.labels?.["ceph.rook.io/pvc"]);
     life.world.sim.controllers.crash({ namespace, name: pod.metadata.name ?? "" }, diskError);
     yield forMs;
-    yield* addDisk(life, Number(osd.hostname.slice("node".length)) - 1);
+    yield* addDisk(life, osd.hostname);
   },
-  newDisk: (life: Life, { which }: Deed) => addDisk(life, which),
+  newDisk: (life: Life, { which }: Deed) => addDisk(life, nodeOf(life, which)),
   *update(life: Life, { which }: Deed): Errand {
     const patch = Number(life.cluster.spec.cephVersion?.image?.split(".").at(-1)) + 1;
     const memory = `${3 + (which % 4)}Gi`;
@@ -195,7 +174,11 @@ async function livesThrough(site: Site, hardware: Hardware, deeds: readonly Deed
       life.start(errands[deed.type](life, deed));
       await life.live(deed.thenMs);
     }
-    while (life.isBusy) await life.live(7 * day);
+    for (let week = 0; life.errandCount > 0; week += 1) {
+      if (week === 8) throw new Error(`an errand does not end: ${lacksOf(life).join(", ")}`);
+      await life.live(7 * day);
+      deleteDeadClaims(life);
+    }
     await life.live(7 * day);
     deleteDeadClaims(life);
     await life.live(day);
@@ -219,30 +202,6 @@ function deleteDeadClaims(life: Life): void {
   }
 }
 
-function lacksOf(life: Life): string[] {
-  const { ceph, cluster } = life;
-  const budget = life.user.get(PodDisruptionBudget, { namespace, name: "rook-ceph-osd" });
-  const lacks = {
-    "the cluster is not Ready":
-      cluster.status?.conditions?.find(({ type }) => type === "Ready")?.status !== "True",
-    "an OSD is down": [...ceph.osds.values()].some(({ up }) => !up),
-    "PGs are not clean": pgStates(ceph).some(({ state_name }) => state_name !== "active+clean"),
-    "there are not three mons": ceph.quorum.length !== 3 || ceph.mons.length !== 3,
-    "a node is still fenced":
-      life.user.list(Node).some(isOutOfService) || (ceph.blocklist?.size ?? 0) > 0,
-    "a fence is still recorded":
-      Object.keys(life.user.get(ConfigMap, { namespace, name: "jackdaw-fences" })?.data ?? {})
-        .length > 0,
-    "noout is still set": ceph.crushNodeFlags.size > 0 || ceph.osdFlags.has("noout"),
-    "a node is cordoned": life.user.list(Node).some(({ spec }) => spec?.unschedulable === true),
-    "no drain is possible": budget?.status?.disruptionsAllowed !== 1,
-    "an OSD has another version": [...ceph.osds.values()].some(
-      ({ version }) => cluster.spec.cephVersion?.image?.endsWith(version) !== true,
-    ),
-  };
-  return Object.entries(lacks).flatMap(([what, isSo]) => (isSo ? what : []));
-}
-
 const hardware: fc.Arbitrary<Hardware> = fc.record({
   recoveryMs: fc.constantFrom(30 * second, 10 * minute),
   backfillMs: fc.constantFrom(5 * minute, 90 * minute),
@@ -260,7 +219,7 @@ const deed: fc.Arbitrary<Deed> = fc.record({
   thenMs: fc.constantFrom(10 * second, 2 * minute, 20 * minute, 3 * hour, 7 * day, 30 * day),
 });
 
-/** Months of ordinary maintenance and failures on slow hardware. */
+/** Months of ordinary maintenance, failures and changes of shape on slow hardware. */
 export const monthsProperty = fc.asyncProperty(
   fc.constantFrom(...sites),
   hardware,

@@ -2,6 +2,7 @@
 
 import { monIpAnnotation } from "../../../src/daemons/names.ts";
 import { boundTo } from "../../../src/daemons/pod/pods.ts";
+import { isNodeReady } from "../../../src/daemons/pod/schedulable-nodes.ts";
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
 import { disksAnnotation, hasPower } from "../../../src/simkube/controllers/nodes.ts";
 import { cordon } from "../../support/drain-node.ts";
@@ -132,6 +133,8 @@ export const shapeErrands = {
       for (const path of folders.on(name).keys()) folders.remove(name, path);
       yield forMs;
       power(life, name, "on");
+      // a mon's longer timeout ends with the cordon
+      yield () => isNodeReady(life.node(name));
     }
     cordon(life.user, name, false);
   }),

@@ -13,7 +13,7 @@ import {
 } from "./coverage.ts";
 import { writeEnd, writeGolden } from "./golden.ts";
 import { createGoldenFiles } from "./golden-files.ts";
-import { plansOf, printTotals, progress, type Report } from "./report.ts";
+import { printTotals, progress, type Report, recordedPlansOf } from "./report.ts";
 import { runTask, type Task } from "./run-task.ts";
 import { totalsDifferences } from "./totals.ts";
 import type { Workload } from "./workload.ts";
@@ -139,8 +139,7 @@ async function runChanged(): Promise<number> {
     seconds: minutes * 60,
   });
   const ran = reports.reduce(
-    (sum, report) =>
-      sum + plansOf(report) - (report.kinds["none"] ?? 0) - (report.kinds["down"] ?? 0),
+    (sum, report) => sum + recordedPlansOf(report) - (report.kinds["none"] ?? 0),
     0,
   );
   if (ran < due && !hasFailed(reports))

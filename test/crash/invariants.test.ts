@@ -91,7 +91,10 @@ describe("what an operator writes", () => {
     const pool = { namespace, name: "images" };
     const { resourceVersion } = (await scene.kube.get(CephBlockPool, pool))?.metadata ?? {};
     await scene.kube.mergePatch(CephBlockPool, pool, {
-      metadata: { resourceVersion, finalizers: ["a/b", "cephblockpool.ceph.rook.io"] },
+      metadata: {
+        resourceVersion,
+        finalizers: ["ceph.rook.io/disaster-protection", "cephblockpool.ceph.rook.io"],
+      },
     });
     expect(scene.said).toEqual([]);
 
@@ -118,9 +121,9 @@ describe("what an operator writes", () => {
     await scene.kube.create(ConfigMap, {
       apiVersion: "v1",
       kind: "ConfigMap",
-      metadata: { namespace: "default", name: "a" },
+      metadata: { namespace: "default", name: "jackdaw-fences" },
     });
-    expectOnly(scene, /^create ConfigMap a goes to namespace default/);
+    expectOnly(scene, /^create ConfigMap jackdaw-fences goes to namespace default/);
   });
 
   test("must be in a namespace", async () => {
@@ -231,7 +234,7 @@ describe("a key", () => {
         kube.mergePatch(
           ConfigMap,
           { namespace, name: "rook-config-override" },
-          { metadata: { annotations: { secret } } },
+          { metadata: { annotations: { "cephx-status": secret } } },
         ),
     ],
     [
@@ -241,7 +244,7 @@ describe("a key", () => {
         scene.kube.mergePatch(
           ConfigMap,
           { namespace, name: "rook-config-override" },
-          { metadata: { labels: { secret: passwordOf(scene) } } },
+          { metadata: { labels: { app: passwordOf(scene) } } },
         ),
     ],
     [
@@ -250,7 +253,7 @@ describe("a key", () => {
         kube.mergePatch(
           Secret,
           { namespace, name: "rook-ceph-config" },
-          { metadata: { annotations: { secret } } },
+          { metadata: { annotations: { "cephx-status": secret } } },
         ),
     ],
     [
@@ -259,7 +262,7 @@ describe("a key", () => {
         kube.mergePatch(
           ConfigMap,
           { namespace, name: "rook-config-override" },
-          { data: { secret: btoa(secret) } },
+          { data: { config: btoa(secret) } },
         ),
     ],
     ["the log", ({ invariants }, secret) => invariants.log.info("made", { secret })],
@@ -275,7 +278,8 @@ describe("a key", () => {
     ],
     [
       "the words of a command",
-      ({ command }, secret) => command({ prefix: "config-key set", key: "a", val: secret }),
+      ({ command }, secret) =>
+        command({ prefix: "config-key set", key: "jackdaw/cephx/a", val: secret }),
     ],
   ])("must not be in %s", async (_where, show) => {
     const scene = createScene(begun);
@@ -296,7 +300,7 @@ describe("a key", () => {
     await scene.kube.mergePatch(
       Secret,
       { namespace, name: "rook-ceph-config" },
-      { data: { key: btoa(adminKey(scene)) } },
+      { data: { keyring: btoa(adminKey(scene)) } },
     );
     expect(scene.said).toEqual([]);
   });

@@ -13,6 +13,7 @@ import { delayOf } from "./fault-delay.ts";
 import { watchFences } from "./fence-invariants.ts";
 import { watchAdminKey } from "./key-invariants.ts";
 import { watchLastingInvariants } from "./lasting-invariants.ts";
+import { watchMarks } from "./mark-invariants.ts";
 import { watchFilesystems } from "./mds-invariants.ts";
 import { watchMonInvariants } from "./mon-invariants.ts";
 import { heardKube } from "./operator-waist.ts";
@@ -51,7 +52,7 @@ export interface Invariants {
  * is not empty unless it is to be wiped and nobody uses it, a cluster that is to leave nothing
  * leaves nothing, users keep their data, Ready is said only when it is true and no longer, keys are
  * nowhere but in Secrets, no daemon runs without its own, and whatever the operator writes is
- * guarded and in its place.
+ * guarded, listed and in its place.
  */
 export function watchInvariants(
   sim: SimCluster,
@@ -80,6 +81,7 @@ export function watchInvariants(
   watchFilesystems(sim, clock, isUsersDoing, say);
   const judgeDisks = watchDisks(sim, say);
   const judgeWrite = judgeWrites(sim, operatorNamespace, say);
+  const judgeMarks = watchMarks(sim, say);
   const secrets = watchSecrets(sim, say);
   const judgeLasting = watchLastingInvariants(
     sim,
@@ -92,6 +94,7 @@ export function watchInvariants(
     kube: (kube) =>
       heardKube(kube, (write) => {
         judgeWrite(write);
+        judgeMarks(write);
         secrets.hearWrite(write);
       }),
     log: secrets.log,

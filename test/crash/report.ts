@@ -23,6 +23,10 @@ export interface Report {
 export const plansOf = ({ kinds }: Report): number =>
   Object.values(kinds).reduce((total, count) => total + count, 0);
 
+/** The plans that golden files count: all but those whose places only a run shows. */
+export const recordedPlansOf = (report: Report): number =>
+  plansOf(report) - (report.kinds["down"] ?? 0) - (report.kinds["lostRecord"] ?? 0);
+
 /** A line that says how far a run of `all` plans is. */
 export function progress(reports: readonly Report[], all: number, seconds: number): string {
   const plans = reports.reduce((total, report) => total + plansOf(report), 0);

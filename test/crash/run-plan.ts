@@ -32,8 +32,12 @@ const surelyMs = 75_000;
  */
 const mostReadsAtRest = 600;
 
-/** Runs a workload from its beginning, with one fault. */
-export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outcome> {
+/** Runs a workload from its beginning, with one fault. `watch` is called before the user acts. */
+export async function runPlan(
+  workload: Workload,
+  fault: AnyFault,
+  watch?: (world: CrashWorld) => void,
+): Promise<Outcome> {
   const before = await beginningOf(workload);
   const problems: string[] = [...before.problems];
   const intervals = workload.onlyCephTells === undefined ? "off" : "on";
@@ -49,6 +53,7 @@ export async function runPlan(workload: Workload, fault: AnyFault): Promise<Outc
   const began = world.clock.now();
   const tally = startTally(world);
   const movedTimes = watchConditionTimes(world.sim);
+  watch?.(world);
   try {
     workload.act(world);
     await settleOrSay(world, problems, "after the workload", workload.restForMs);

@@ -2,6 +2,7 @@ import { type AnyFault, kindOfFault, nameOfFault, shareOf } from "../../src/cras
 import { differences, excessOf } from "./compare.ts";
 import type { Golden } from "./golden.ts";
 import type { GoldenFiles } from "./golden-files.ts";
+import { lossPlansOf, lostRecord } from "./loss-plans.ts";
 import type { Report } from "./report.ts";
 import { downPlansOf, type Outcome, runPlan } from "./run-plan.ts";
 import { plansOfWorkload, type Workload } from "./workload.ts";
@@ -56,13 +57,15 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
     turn: ownTurn,
   });
   // finding these takes a run, so one task of one share has them all
-  const hasDownPlans = part === 0 && ownTurn % share === 0 && (only?.startsWith("down") ?? true);
+  const hasPlansOf = (kind: string) =>
+    part === 0 && ownTurn % share === 0 && (only?.startsWith(kind) ?? true);
   const plans = [
     ...ofPlaces.filter((_, index) => index % of === part),
-    ...(hasDownPlans ? await downPlansOf(workload) : []),
+    ...(hasPlansOf("down") ? await downPlansOf(workload) : []),
   ].filter(
     (fault) =>
-      (only === undefined || isNamed(fault, only)) && !(task.onlyFaults && fault.type === "none"),
+      (only === undefined || isNamed(nameOfFault(fault), only)) &&
+      !(task.onlyFaults && fault.type === "none"),
   );
   const planned = plansOfWorkload(workload, golden.counts).length;
   let missed = 0;
@@ -79,6 +82,13 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
   const kinds = Object.fromEntries(
     Object.entries(Object.groupBy(plans, kindOfFault)).map(([kind, list]) => [kind, list.length]),
   );
+  for (const { plan, run } of hasPlansOf(lostRecord) ? await lossPlansOf(workload) : []) {
+    if (stopAtFirst && failures.length > 0) break;
+    if (only !== undefined && !isNamed(plan, only)) continue;
+    kinds[lostRecord] = (kinds[lostRecord] ?? 0) + 1;
+    const said = await run();
+    if (said.length > 0) failures.push({ plan, said });
+  }
   return {
     workload: name,
     planned,
@@ -96,8 +106,8 @@ function keepMost(most: Record<string, number>, more: Readonly<Record<string, nu
 }
 
 /** By its whole name, or by its beginning up to a colon: `write`, `write:kill`, `write:kill:17`. */
-function isNamed(fault: AnyFault, name: string): boolean {
-  return `${nameOfFault(fault)}:`.startsWith(`${name}:`);
+function isNamed(plan: string, name: string): boolean {
+  return `${plan}:`.startsWith(`${name}:`);
 }
 
 async function judge(

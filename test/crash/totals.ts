@@ -1,6 +1,6 @@
 import { usualEvery } from "../../src/crashtest/index.ts";
 import type { GoldenFiles } from "./golden-files.ts";
-import { plansOf, type Report } from "./report.ts";
+import { type Report, recordedPlansOf } from "./report.ts";
 
 /** How many workloads and plans there are, as the repository has it. */
 export interface Totals {
@@ -37,8 +37,7 @@ export async function totalsDifferences(
   const sum = <T>(list: readonly T[], count: (each: T) => number) =>
     list.reduce((total, each) => total + count(each), 0);
   const planned = sum(workloads, ({ golden }) => golden?.plans ?? 0);
-  // the golden files do not count the plans in which the operator is down
-  const run = sum(reports, (report) => plansOf(report) - (report.kinds["down"] ?? 0));
+  const run = sum(reports, recordedPlansOf);
   const due = sum(workloads, ({ golden }) => Math.floor((golden?.plans ?? 0) / share));
   const missed = sum(reports, (report) => report.missed);
   return [

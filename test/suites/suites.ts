@@ -10,7 +10,7 @@ const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
   cluster: ["src/kinds/ceph-cluster"],
   kinds: ["src/kinds", "test/kinds"],
   commands: ["src/cli"],
-  faults: ["test/why-not", "test/crash"],
+  faults: ["test/why-not", "test/crash", "test/marks"],
   layers: [
     "src/api",
     "src/capacity",

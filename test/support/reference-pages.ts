@@ -4,7 +4,6 @@ import { parseAllDocuments } from "yaml";
 import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metrics.ts";
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
-import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
 import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 import { alertsPage } from "./render-alerts-page.ts";
@@ -12,6 +11,7 @@ import { commandsPage } from "./render-commands-page.ts";
 import { fieldsPage } from "./render-fields-page.ts";
 import { healthChecksPage } from "./render-health-checks-page.ts";
 import { kindsPage } from "./render-kinds-page.ts";
+import { labelsPage, recordsPage } from "./render-marks-pages.ts";
 import { messagesPage } from "./render-messages-page.ts";
 import { problemsPage } from "./render-problems-page.ts";
 import { settingsPage } from "./render-settings-page.ts";
@@ -30,6 +30,7 @@ export async function referencePages(): Promise<Record<string, string>> {
     settings: settingsPage(),
     rights: rightsPage(),
     labels: labelsPage(),
+    records: recordsPage(),
   };
   const note =
     "\n<!-- `make manifests` writes this page; see test/support/reference-pages.ts -->\n";
@@ -146,36 +147,4 @@ If they are missing, the CephCluster reports \`MissingRights\` with this command
 To [fence dead nodes](../dead-nodes.md), it also needs \`manifests/fencing.yaml\`: \`list\` on all Pods, and \`patch\` on Nodes, which a policy
 limits to its own taint.
 ${sections.join("")}`;
-}
-
-function labelsPage(): string {
-  const finalizers = operatorKinds.map(({ kind }) => [code(finalizerOf(kind)), kind.kind]);
-  return `# Labels, annotations and finalizers
-
-For administrators: the marks that the operator sets and reads.
-
-| name | on | meaning |
-| --- | --- | --- |
-| \`ceph.rook.io/do-not-reconcile\` | every object that Jackdaw reconciles, and Deployments of daemons | the operator does not reconcile the object |
-| \`app\`, \`rook_cluster\` | all objects of a cluster | the component, and the namespace of its CephCluster |
-| \`ceph_daemon_type\`, \`ceph_daemon_id\`, \`mon\`, \`mgr\`, \`osd\`, \`ceph-osd-id\` | daemons | type and id of the daemon |
-| \`mgr_role\` | mgr Pods | \`active\` or \`standby\`; the Services of metrics and dashboard select the active mgr by it |
-| \`ceph-version\` | daemon Deployments | the Ceph version in the Deployment's image |
-| \`meta.helm.sh/release-name\`, \`meta.helm.sh/release-namespace\`, \`app.kubernetes.io/managed-by\` | ConfigMap \`rook-config-override\` | the Helm release that installed the CephCluster: its chart may contain this ConfigMap later (\`configOverride\`) |
-| \`ceph.rook.io/node\` | device Jobs | the node whose devices the Job inspects |
-| \`ceph.rook.io/boot-id\` | device Jobs | the node's boot id at the inspection; after a reboot the operator inspects the node again |
-| \`ceph.rook.io/client-addresses\` | Node | further [addresses of its Ceph clients](../dead-nodes.md#the-addresses-of-a-node), with commas |
-| \`ceph.rook.io/accept-hazards\` | CephCluster, and any object with a hazard | the codes of [hazards](../hazards.md#accept-a-hazard) that are meant, as \`CODE\` or \`CODE=CAUSE\`, with commas |
-| \`ceph.rook.io/unprotected\` | CephCluster | \`true\` lets Kubernetes [delete its namespace and the CRDs](../disasters.md#prevent-a-deletion) |
-| \`ceph.rook.io/abandon-cluster\` | CephCluster | the fsid of an earlier cluster whose OSDs \`wipeDevicesFromOtherClusters\` wipes [despite its mon stores](../disasters.md#a-new-cluster-on-used-disks) |
-| \`ceph.rook.io/csi-config-version\` | Pods of the CSI drivers | the version of their ConfigMap \`ceph-csi-config\`; its change makes the kubelet update that file at once |
-| \`ceph.rook.io/earlier-cluster\` | Jobs that search for mon stores | the fsid of the cluster whose stores the Job looks for |
-
-## Finalizers
-
-The operator removes an object's finalizer when the object is being deleted, no other object needs it, and its clean-up is complete. Just
-before a CephCluster's, it removes \`ceph.rook.io/disaster-protection\` from the Secret \`rook-ceph-mon\` and the ConfigMap
-\`rook-ceph-mon-endpoints\`.
-
-${markdownTable(["name", "on"], finalizers)}`;
 }

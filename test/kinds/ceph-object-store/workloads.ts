@@ -7,7 +7,7 @@ import { realmData } from "../../../src/simceph/state/sim-realm-data.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { hasNothingOfRook } from "../../crash/rook-objects.ts";
 import { editObject, removeObject } from "../../crash/user-acts.ts";
-import { notReady, type Workload } from "../../crash/workload.ts";
+import { memory, notReady, type Workload } from "../../crash/workload.ts";
 import { identityOf, letRookWriteStore } from "./from-rook.ts";
 
 const { namespace } = clusterKey;
@@ -84,6 +84,7 @@ const isGone = (pools: number) => (world: CrashWorld) => {
 
 const from = clusterOf();
 const single = { replicated: { size: 1 } };
+const onEachHost = { port: 80, instances: 3, hostNetwork: true };
 const asRookLeftIt = new WeakMap<CrashWorld, string>();
 
 /** Object stores come, change, and go. */
@@ -119,6 +120,13 @@ export const workloads: readonly Workload[] = [
           : `the period has the endpoint ${endpoint}`)
       );
     },
+  },
+  {
+    name: "change-object-store-without-room",
+    from,
+    before: create({ ...ownPools, gateway: onEachHost }),
+    act: (world) => change(world, { gateway: { ...onEachHost, resources: memory("1Gi") } }),
+    wants: serves(8),
   },
   {
     name: "delete-objects-of-object-store",

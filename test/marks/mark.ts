@@ -1,0 +1,50 @@
+/** Where a mark stands. The key of an entry in a ConfigMap is `NAME/KEY`. */
+export type Place =
+  | "label"
+  | "annotation"
+  | "finalizer"
+  | "ConfigMap"
+  | "key of a Secret"
+  | "config-key"
+  | "tag in RGW"
+  | "on a disk"
+  | "other";
+
+/** What a mark can be to the operator. */
+export const natures = {
+  derived: "Such a mark follows from the spec, from Kubernetes or from Ceph.",
+  identity: "Such a record says what a thing is, which nothing else can tell later.",
+  ownership:
+    "Such a record says whose a thing or an act is, so that the operator undoes only its own.",
+  progress:
+    "Such a record says how far an act has come, where one stage looks like another situation.",
+  input: "Users or other programs set such a mark, and the operator only reads it.",
+} as const;
+
+export type Nature = keyof typeof natures;
+
+interface Described {
+  readonly place: Place;
+  /** `*` stands for any text. */
+  readonly keys: readonly string[];
+  /** What has it. */
+  readonly on: string;
+  readonly says: string;
+}
+
+/** A mark that a later pass reads, and cannot write again once it is lost. */
+export interface RecordMark extends Described {
+  readonly is: "identity" | "ownership" | "progress";
+  readonly ifLost: string;
+}
+
+/** Something that the operator writes or reads, apart from specs, Pods and settings of Ceph. */
+export type Mark = RecordMark | (Described & { readonly is: "derived" | "input" });
+
+/** The keys of these marks, as one pattern for a whole key. */
+export function patternOf(marks: readonly Mark[]): RegExp {
+  const patterns = marks
+    .flatMap(({ keys }) => keys)
+    .map((key) => key.replaceAll(".", "\\.").replaceAll("*", ".*"));
+  return new RegExp(`^(?:${patterns.join("|")})$`);
+}

@@ -1,0 +1,46 @@
+import { operatorKinds } from "../../src/kinds/index.ts";
+import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
+import { type Mark, type Nature, natures } from "../marks/mark.ts";
+import { marks } from "../marks/marks.ts";
+import { code, markdownTable } from "./markdown-table.ts";
+
+const nameOf = ({ place, keys }: Mark) =>
+  `${place === "other" ? "" : `${place}: `}${keys.map(code).join(", ")}`;
+
+function section(heading: string, nature: Nature): string {
+  const chosen = marks.filter(({ is }) => is === nature);
+  const costOf = (mark: Mark) => ("ifLost" in mark ? [mark.ifLost] : []);
+  const costHead = chosen.flatMap(costOf).length > 0 ? ["if it is lost"] : [];
+  const rows = chosen.map((mark) => [nameOf(mark), mark.on, mark.says, ...costOf(mark)]);
+  const table = markdownTable(["mark", "where", "what it says", ...costHead], rows);
+  return `## ${heading}\n\n${natures[nature]}\n\n${table}`;
+}
+
+/** The page with the marks that are no records. */
+export function labelsPage(): string {
+  const finalizers = operatorKinds.map(({ kind }) => [code(finalizerOf(kind)), kind.kind]);
+  return `# Labels, annotations and finalizers
+
+For administrators: the marks that the operator reads and writes. Those on which a later pass depends are under [Records](records.md).
+In a name, \`*\` stands for any text.
+
+${section("What the operator reads", "input")}
+${section("What the operator derives", "derived")}
+## Finalizers
+
+The operator removes an object's finalizer when the object is being deleted, no other object needs it, and its clean-up is complete.
+
+${markdownTable(["name", "on"], finalizers)}`;
+}
+
+/** The page with the exceptions from the rule that the operator keeps no state. */
+export function recordsPage(): string {
+  return `# Records
+
+The operator [keeps no state](../design/architecture.md#state) between passes, apart from these records.
+In a name, \`*\` stands for any text.
+
+${section("Progress", "progress")}
+${section("Ownership", "ownership")}
+${section("Identity", "identity")}`;
+}

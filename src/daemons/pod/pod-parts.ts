@@ -235,14 +235,19 @@ export const unconfinedSecurity: Readonly<NonNullable<Container["securityContext
   capabilities: { drop: ["NET_RAW"] },
 };
 
+/** What policies ask of an unprivileged container. All other fields are left to users. */
+export const confinement: Readonly<NonNullable<Container["securityContext"]>> = {
+  allowPrivilegeEscalation: false,
+  seccompProfile: { type: "RuntimeDefault" },
+};
+
 /**
- * Security context of an unprivileged container. A daemon starts as root to take ownership of its
+ * Security context of an unprivileged daemon. It starts as root to take ownership of its
  * directories and then switches to user `ceph`, which needs no escalation.
  */
 export const daemonSecurity: Readonly<NonNullable<Container["securityContext"]>> = {
   ...unconfinedSecurity,
-  allowPrivilegeEscalation: false,
-  seccompProfile: { type: "RuntimeDefault" },
+  ...confinement,
 };
 
 interface ProbeSettings {

@@ -28,7 +28,6 @@ describe.each(["rook-ceph-mgr", "rook-ceph-crashcollector"])("the container of %
     expect(await contextAfter({})).toMatchObject({
       allowPrivilegeEscalation: false,
       seccompProfile: { type: "RuntimeDefault" },
-      capabilities: { drop: ["NET_RAW"] },
     });
   });
 
@@ -36,6 +35,14 @@ describe.each(["rook-ceph-mgr", "rook-ceph-crashcollector"])("the container of %
     const ofContainer = { seccompProfile, allowPrivilegeEscalation: true };
 
     expect(await contextAfter({ ofContainer })).toMatchObject(ofContainer);
+  });
+
+  test("follows a user's capabilities only where the operator sets none", async () => {
+    const ofContainer = { capabilities: { drop: ["ALL"] } };
+
+    expect((await contextAfter({ ofContainer }))?.capabilities?.drop).toEqual(
+      app === "rook-ceph-mgr" ? ["NET_RAW"] : ["ALL"],
+    );
   });
 
   test("does not override a user's profile for the Pod", async () => {

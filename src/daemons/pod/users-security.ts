@@ -1,7 +1,7 @@
 import type { Container, Deployment, Named, PodSpec } from "../../kube/index.ts";
 
 /**
- * The wanted Deployment without the defaults of `daemonSecurity` that a user or a policy has
+ * The wanted Deployment without the defaults of `confinement` that a user or a policy has
  * replaced in the found one: the seccomp profile, and the ban on escalation.
  */
 export function keepingUsersSecurity(
@@ -25,6 +25,9 @@ function withoutReplaced(container: Container, foundPod: PodSpec): Container {
   );
   const securityContext = { ...container.securityContext };
   if (hasOtherProfile) delete securityContext.seccompProfile;
-  if (found?.allowPrivilegeEscalation === true) delete securityContext.allowPrivilegeEscalation;
+  // Kubernetes refuses a privileged container that forbids escalation
+  const isPrivileged = (securityContext.privileged ?? found?.privileged) === true;
+  if (isPrivileged || found?.allowPrivilegeEscalation === true)
+    delete securityContext.allowPrivilegeEscalation;
   return { ...container, securityContext };
 }

@@ -1,7 +1,7 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import {
   configVolume,
-  daemonSecurity,
+  confinement,
   hostFolder,
   keyringVolume,
   monEnv,
@@ -44,7 +44,7 @@ export function crashCollector(context: DaemonContext, place: AgentPlace): Named
     component: "crashcollector",
     container: {
       name: "ceph-crash",
-      securityContext: daemonSecurity,
+      securityContext: confinement,
       // without a name, it first tries a user that does not exist
       command: [
         "/bin/bash",

@@ -2,7 +2,7 @@ import { configRemove } from "../../../ceph/commands/config.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import adminSocketScript from "../../../daemons/pod/admin-socket.py";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
-import { daemonSecurity, hostFolder } from "../../../daemons/pod/pod-parts.ts";
+import { confinement, hostFolder } from "../../../daemons/pod/pod-parts.ts";
 import type { Deployment, Named } from "../../../kube/index.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
@@ -53,7 +53,7 @@ export function logCollector(context: DaemonContext, place: AgentPlace): Named<D
     component: "logcollector",
     container: {
       name: "log-collector",
-      securityContext: daemonSecurity,
+      securityContext: confinement,
       command: ["/bin/bash", "-c", rotateScript, "log-collector", adminSocketScript],
       env: [
         { name: "PERIODICITY", value: settings.periodicity },

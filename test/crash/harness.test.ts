@@ -62,7 +62,7 @@ describe("what a plan is compared with", () => {
     end: new Map([["Secret a", "data: 1"]]),
     tally: { deeds: new Map([["added Secret a", 1]]), efforts: efforts(1) },
   };
-  const outcome: Outcome = { ...golden, faultCame: true, problems: [] };
+  const outcome: Outcome = { ...golden, faultCame: true, problems: [], unmet: [] };
   const workload: Workload = { name: "none", act() {} };
   const kill: Fault = { type: "write", how: "kill", at: 1 };
   const said = (more: Partial<Outcome>, fault: Fault = kill) =>

@@ -13,8 +13,14 @@ export const lostRecord = "lostRecord";
 export interface LossPlan {
   /** `lostRecord:wipeJob:write:7` */
   readonly plan: string;
-  /** Resolves to the broken invariants and unfinished work, without the record's stated cost. */
-  readonly run: () => Promise<readonly string[]>;
+  readonly run: () => Promise<LossOutcome>;
+}
+
+interface LossOutcome {
+  /** False if the record had gone by itself, for example with its owner. */
+  readonly isLost: boolean;
+  /** The broken invariants and the unfinished work, without the record's stated cost. */
+  readonly problems: readonly string[];
 }
 
 /** A stopped operator is back after a second. */
@@ -55,25 +61,26 @@ export async function lossPlansOf(workload: Workload): Promise<LossPlan[]> {
   return plans;
 }
 
-async function runWithLoss(
-  workload: Workload,
-  loss: Loss,
-  kill: Fault,
-): Promise<readonly string[]> {
+async function runWithLoss(workload: Workload, loss: Loss, kill: Fault): Promise<LossOutcome> {
   const begun = Promise.withResolvers<CrashWorld>();
-  const { problems } = await runPlan(workload, kill, (world) => {
+  let isLost = false;
+  const { problems, unmet } = await runPlan(workload, kill, (world) => {
     begun.resolve(world);
     let isDue = true;
     onEachChange(world, () => {
       if (!isDue || !world.faultHasCome()) return;
       isDue = false;
-      world.clock.after(lostAfterMs, () => loss.find(world).forEach((lose) => lose()));
+      world.clock.after(lostAfterMs, () => {
+        const found = loss.find(world);
+        isLost = found.length > 0;
+        for (const lose of found) lose();
+      });
     });
   });
   const world = await begun.promise;
   const waitsForUser = messagesIn(world).some((message) => loss.advice?.test(message));
-  if (waitsForUser) return world.violations();
-  return problems.filter((problem) => loss.cost?.test(problem) !== true);
+  const excused = unmet.filter((wish) => waitsForUser || loss.cost?.test(wish));
+  return { isLost, problems: problems.filter((problem) => !excused.includes(problem)) };
 }
 
 const messagesIn = ({ user }: CrashWorld): string[] =>

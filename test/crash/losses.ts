@@ -69,6 +69,14 @@ const rollOutsWithoutRoom: Loss["find"] = ({ user }) => {
     .map((each) => () => user.change(Deployment, each, withSurge));
 };
 
+const absentMons: Loss["find"] = ({ user }) => {
+  const emptied = (each: ConfigMap) => ({ ...each, data: { ...each.data, outOfQuorum: "" } });
+  return user
+    .list(ConfigMap)
+    .filter(({ data }) => Boolean(data?.["outOfQuorum"]))
+    .map((each) => () => user.change(ConfigMap, each, emptied));
+};
+
 const boundBuckets: Loss["find"] = ({ user }) =>
   user
     .list(ObjectBucket)
@@ -85,12 +93,17 @@ export const losses: readonly Loss[] = [
     cost: /^Ceph has OSDs 0,2, Kubernetes 0,2$/,
     advice: /is up but out; to use it, run ceph osd in \d/,
   },
-  { name: "cleanupJobs", key: "rook-ceph-cleanup", find: jobsOf(apps.cleanup) },
+  {
+    name: "cleanupJobs",
+    key: "rook-ceph-cleanup",
+    find: jobsOf(apps.cleanup),
+    advice: /restore it from a backup, or remove cleanupPolicy.confirmation/,
+  },
   {
     name: "fence",
     key: "isInForce",
     find: deletions(ConfigMap, ({ data = {} }) => Object.values(data).join().includes("isInForce")),
-    cost: /^node\d is fenced$/,
+    cost: /^node\d is on the blocklist$/,
   },
   { name: "rotation", key: "replaces", find: rotations },
   {
@@ -105,5 +118,6 @@ export const losses: readonly Loss[] = [
     key: "mon_joining",
     find: deletions(Secret, ({ data }) => Boolean(data?.["mon_joining"])),
   },
+  { name: "absentMons", key: "rook-ceph-mon-endpoints/outOfQuorum", find: absentMons },
   { name: "boundBucket", key: "status.phase", find: boundBuckets },
 ];

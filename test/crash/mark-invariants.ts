@@ -118,5 +118,9 @@ function keysInMetadata(object: unknown): Written[] {
 function keysInCommand(command: CephCommand): Written[] {
   if (/^config-key (?:set|put)$/.test(command.prefix))
     return at("config-key", [String(command["key"])]);
-  return at("tag in RGW", JSON.stringify(command).match(/[\w.]*rook\.io\/[\w-]+(?=:)/g) ?? []);
+  // a tag has the form KEY:VALUE
+  const tags = [command["placement-tags"], command["email"]].filter(
+    (each) => typeof each === "string",
+  );
+  return at("tag in RGW", tags.join().match(/(?<=^|,)[^,:]+(?=:)/g) ?? []);
 }

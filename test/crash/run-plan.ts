@@ -22,6 +22,8 @@ export interface Outcome {
   readonly faultCame: boolean;
   /** What must not be: broken invariants, no rest, an end that is not the one wanted. */
   readonly problems: readonly string[];
+  /** Those of the problems that say only that the end is not the one wanted. */
+  readonly unmet: readonly string[];
 }
 
 /** How long a new operator, which looks again by itself, has nothing to do at the end. */
@@ -65,7 +67,8 @@ export async function runPlan(
   const endsAfterMs = Math.max(0, world.lastChange() - began);
   askEachCluster(world.sim);
   const end = endStateOf(world.sim, movedTimes);
-  problems.push(...judgeEnd(world, workload));
+  const unmet = judgeEnd(world, workload);
+  problems.push(...unmet);
   const readsAtRest = fault.type === "none" ? await readsOfAMinute(world, problems) : undefined;
   problems.push(...(await judgeRestart(world, fault.type === "none")));
   return {
@@ -76,6 +79,7 @@ export async function runPlan(
     readsAtRest,
     faultCame: world.faultHasCome(),
     problems: [...problems, ...world.violations()],
+    unmet,
   };
 }
 

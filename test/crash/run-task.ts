@@ -85,8 +85,8 @@ export async function runTask(files: GoldenFiles, task: Task): Promise<Report> {
   for (const { plan, run } of hasPlansOf(lostRecord) ? await lossPlansOf(workload) : []) {
     if (stopAtFirst && failures.length > 0) break;
     if (only !== undefined && !isNamed(plan, only)) continue;
-    kinds[lostRecord] = (kinds[lostRecord] ?? 0) + 1;
-    const said = await run();
+    const { isLost, problems: said } = await run();
+    if (isLost || said.length > 0) kinds[lostRecord] = (kinds[lostRecord] ?? 0) + 1;
     if (said.length > 0) failures.push({ plan, said });
   }
   return {

@@ -77,8 +77,7 @@ export const derived: readonly Mark[] = [
     keys: [
       "device-class",
       "encrypted",
-      "osd-store",
-      "portable",
+
       "failure-domain",
       "topology-location-*",
     ],
@@ -152,9 +151,9 @@ export const derived: readonly Mark[] = [
   {
     place: "annotation",
     keys: ["ceph.rook.io/settings-hash"],
-    on: "the Deployment of RGWs",
+    on: "the Pods of RGWs",
     is: "derived",
-    says: "a digest of the settings from which it was built",
+    says: "a digest of the settings from which they were built",
   },
   {
     place: "annotation",
@@ -196,11 +195,10 @@ export const derived: readonly Mark[] = [
     keys: [
       "rook-ceph-mon-endpoints/csi-cluster-config-json",
       "rook-ceph-mon-endpoints/externalMons",
-      "rook-ceph-mon-endpoints/outOfQuorum",
     ],
     on: "the cluster's namespace",
     is: "derived",
-    says: "the mons, for Rook's tools. While Ceph is silent, `outOfQuorum` keeps its last answer",
+    says: "the mons, for Rook's tools",
   },
   {
     place: "ConfigMap",
@@ -214,7 +212,7 @@ export const derived: readonly Mark[] = [
     keys: ["rook-config-override/config"],
     on: "the cluster's namespace",
     is: "derived",
-    says: "a user's text for `ceph.conf`; the operator creates it empty",
+    says: "a user's text for `ceph.conf`; the operator creates it empty, and cannot restore that text",
   },
   {
     place: "ConfigMap",
@@ -238,7 +236,7 @@ export const derived: readonly Mark[] = [
   },
   {
     place: "key of a Secret",
-    keys: ["keyring", "userID", "userKey"],
+    keys: ["keyring", "userID", "userKey", "adminID", "adminKey"],
     on: "the Secrets of daemons, clients and drivers",
     is: "derived",
     says: "a key that Ceph has",

@@ -28,7 +28,7 @@ export const inputs: readonly Mark[] = [
     keys: ["ceph.rook.io/unprotected"],
     on: "a CephCluster",
     is: "input",
-    says: "with `true`, that Kubernetes may [delete its namespace and the CRDs](../disasters.md#prevent-a-deletion)",
+    says: "with `true`, that the admission policy lets users [delete its namespace and the CRDs](../disasters.md#prevent-a-deletion)",
   },
   {
     place: "annotation",
@@ -49,7 +49,7 @@ export const inputs: readonly Mark[] = [
     keys: ["mon.rook.io/replace"],
     on: "the Deployment of a mon",
     is: "input",
-    says: "that the operator is to [replace the mon](../operate/change-the-cluster.md)",
+    says: "that the operator is to [replace the mon](../operate/change-the-cluster.md#replace-or-move-a-mon)",
   },
   {
     place: "annotation",
@@ -127,5 +127,12 @@ export const inputs: readonly Mark[] = [
     on: "a Node, and a ConfigMap",
     is: "input",
     says: "settings that only Rook applies; the operator reports them",
+  },
+  {
+    place: "label",
+    keys: ["pod-template-hash", "job-name"],
+    on: "Pods",
+    is: "input",
+    says: "their template or their Job",
   },
 ];

@@ -88,6 +88,11 @@ describe("the invariant of marks", () => {
       "config-key jackdaw/step",
       ({ command }) => command({ prefix: "config-key set", key: "jackdaw/step", val: "2" }),
     ],
+    [
+      "tag in RGW step",
+      ({ command }) =>
+        command({ prefix: "rgw user modify", "placement-tags": "step:2" }).catch(() => {}),
+    ],
   ])("refuses the %s", async (what, write) => {
     const scene = createScene(begun);
 
@@ -122,6 +127,7 @@ describe("a lost record of progress", () => {
     mdsKeys: "delete-filesystem",
     noSurge: "change-object-store-without-room",
     joiningMons: "change-mon-count-1-to-3",
+    absentMons: "mon-failover-node-lost",
     boundBucket: "create-bucket-claim",
   };
 
@@ -137,6 +143,9 @@ describe("a lost record of progress", () => {
   test.each(Object.entries(samples))("%s does not stop %s", async (loss, workload) => {
     const plans = (await plansOf(workload)).filter(({ plan }) => plan.includes(`:${loss}:`));
 
-    expect(await plans[Math.floor(plans.length / 4)]?.run()).toEqual([]);
+    expect(await plans[Math.floor(plans.length / 4)]?.run()).toEqual({
+      isLost: true,
+      problems: [],
+    });
   });
 });

@@ -18,7 +18,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the daemons are missing on purpose, and which nodes are to be wiped",
     ifLost:
-      "The clean-up begins again. It misses a node that the spec no longer selects, if its daemons are gone.",
+      "The clean-up begins again. It misses a node that the spec no longer selects, if its daemons are gone. If the identity is gone too, the status says how to end the deletion.",
   },
   {
     place: "other",
@@ -62,12 +62,21 @@ export const records: readonly RecordMark[] = [
     ifLost: "Ceph's next answer restores it.",
   },
   {
+    place: "ConfigMap",
+    keys: ["rook-ceph-mon-endpoints/outOfQuorum"],
+    on: "the cluster's namespace",
+    is: "progress",
+    says: "which mons were out of quorum when Ceph last answered, for Rook's tools",
+    ifLost: "Ceph's next answer restores it.",
+  },
+  {
     place: "other",
     keys: ["status.phase"],
     on: "an ObjectBucket",
     is: "progress",
     says: "that its bucket claim was bound",
-    ifLost: "The bucket claim binds again. Until then, its deletion may keep the bucket.",
+    ifLost:
+      "The bucket claim binds again. Until then, its deletion may keep the bucket. It gets no Secret while RGW refuses its versioning or object lock.",
   },
   {
     place: "other",
@@ -162,18 +171,26 @@ export const records: readonly RecordMark[] = [
   },
   {
     place: "tag in RGW",
-    keys: ["ceph.rook.io/owner", "ceph.rook.io/adopted-by"],
+    keys: ["ceph.rook.io/owner"],
     on: "the placement tags of an S3 user, and the email of an account",
     is: "ownership",
-    says: "which object has created it, or has only found it",
+    says: "which object has created it",
     ifLost: "The user or account may count as an administrator's, and then outlives its object.",
+  },
+  {
+    place: "tag in RGW",
+    keys: ["ceph.rook.io/adopted-by"],
+    on: "the placement tags of an S3 user",
+    is: "ownership",
+    says: "that an object has only found the user, or its account",
+    ifLost: "**The user or account may count as the object's own, and be deleted with it.**",
   },
   {
     place: "other",
     keys: ["managed-by"],
     on: "a topic in RGW",
     is: "ownership",
-    says: "which CephBucketTopic has created it",
+    says: "the namespace whose CephBucketTopic has created it",
     ifLost: "The operator goes by the topic's owner and destination.",
   },
   {
@@ -182,7 +199,8 @@ export const records: readonly RecordMark[] = [
     on: "a CephObjectStoreAccount",
     is: "ownership",
     says: "that Rook has created an account without a mark",
-    ifLost: "The account counts as an administrator's.",
+    ifLost:
+      "If the spec has `accountID` and the object has no root user there, the account counts as an administrator's.",
   },
   {
     place: "annotation",
@@ -190,7 +208,8 @@ export const records: readonly RecordMark[] = [
     on: "ClientProfiles and CephConnections",
     is: "ownership",
     says: "their owner, which may be in another namespace",
-    ifLost: "The object may stay after its owner is deleted.",
+    ifLost:
+      "If the object differs from what the operator wants, it counts as a user's: it gets no updates, and outlives its owner.",
   },
   {
     place: "annotation",
@@ -205,8 +224,8 @@ export const records: readonly RecordMark[] = [
     keys: ["ceph.rook.io/peer-token"],
     on: "the Secret with a token for mirroring, created first and deleted last",
     is: "ownership",
-    says: "that the operator has turned mirroring on",
-    ifLost: "Mirroring that has left the spec stays on.",
+    says: "that this operator, and not Rook, has written the Secret. The Secret says that an operator has turned mirroring on",
+    ifLost: "Without the Secret, mirroring that has left the spec stays on.",
   },
   {
     place: "label",
@@ -242,7 +261,7 @@ export const records: readonly RecordMark[] = [
   },
   {
     place: "key of a Secret",
-    keys: ["fsid", "mon-secret", "ceph-username", "ceph-secret"],
+    keys: ["fsid", "mon-secret", "ceph-username", "ceph-secret", "admin-secret"],
     on: "the Secret `rook-ceph-mon`",
     is: "identity",
     says: "the cluster's id and its first keys",
@@ -364,5 +383,21 @@ export const records: readonly RecordMark[] = [
     is: "identity",
     says: "its cluster, id and uuid",
     ifLost: "The OSD does not start, and Ceph restores its data from the other copies.",
+  },
+  {
+    place: "label",
+    keys: ["portable", "osd-store"],
+    on: "the Deployment of an OSD",
+    is: "identity",
+    says: "whether the OSD moves with its PVC, and the type of its store",
+    ifLost: "A portable OSD counts as bound to a node that does not exist.",
+  },
+  {
+    place: "other",
+    keys: ["client.csi-*.*"],
+    on: "the names of Ceph's users for the CSI drivers",
+    is: "identity",
+    says: "the generations of their keys",
+    ifLost: "Volumes that are mounted with such a user lose their access.",
   },
 ];

@@ -2,7 +2,7 @@ import { hasOwnTaint } from "../../../src/csi/observe/out-of-service.ts";
 import { Node } from "../../../src/kube/kinds.ts";
 import { declareAddresses, runApplication, setPower } from "../../support/applications.ts";
 import { giveFencingRights } from "../../support/give-rights.ts";
-import { type CrashWorld, clusterOf } from "../crash-world.ts";
+import { clusterOf } from "../crash-world.ts";
 import type { Workload } from "../workload.ts";
 
 const minute = 60_000;
@@ -32,17 +32,14 @@ function onNode4(
       for (const [index, power] of powers.entries())
         clock.after((2 + 4 * index) * minute, () => setPower(user, "node4", power));
     },
-    wants: (world) =>
-      isNode4Fenced(world).every((part) => part === isFenced)
-        ? undefined
-        : `node4 is ${isFenced ? "not " : ""}fenced`,
+    wants: ({ user, sim }) => {
+      const is = isFenced ? "is not" : "is";
+      if (hasOwnTaint(user.get(Node, { name: "node4" })) !== isFenced) return `node4 ${is} tainted`;
+      const isBlocked = (sim.ceph.state()?.blocklist?.size ?? 0) > 0;
+      return isBlocked === isFenced ? undefined : `node4 ${is} on the blocklist`;
+    },
   };
 }
-
-const isNode4Fenced = ({ user, sim }: CrashWorld) => [
-  hasOwnTaint(user.get(Node, { name: "node4" })),
-  (sim.ceph.state()?.blocklist?.size ?? 0) > 0,
-];
 
 /** Nodes with applications that fall silent. */
 export const deadNodeWorkloads: readonly Workload[] = [

@@ -72,6 +72,7 @@ const reading = [
   "rados ls",
   "rbd mirror info",
   "rbd mirror namespace ls",
+  "rbd mirror replay ls",
   "rbd mirror snapshot schedule list",
   "rbd perf image counters",
   "service status",

@@ -19,6 +19,8 @@ def run_rbd_mirror(cluster: "rados.Rados", command: dict[str, Any], data: str) -
         pool.set_namespace(command["namespace"])
         if does == "rbd mirror info":
             return json.dumps(info_of(cluster, pool))
+        if does == "rbd mirror replay ls":
+            return json.dumps(replays_of(pool))
         if does == "rbd mirror namespace ls":
             return json.dumps([name for name in library.namespace_list(pool) if is_mirrored(pool, name)])
         if does == "rbd mirror mode set":
@@ -61,6 +63,17 @@ def info_of(cluster: "rados.Rados", pool: "rados.Ioctx") -> dict[str, Any]:
         "peers": [peer_of(pool, peer) for peer in library.mirror_peer_list(pool)],
         "states": {STATES[state]: count for state, count in library.mirror_image_status_summary(pool)},
     }
+
+
+def replays_of(pool: "rados.Ioctx") -> list[dict[str, str]]:
+    """An image has the status of this site, and those that its peers' daemons have written."""
+    import rbd
+    return [
+        {"image": image["name"], "description": site["description"]}
+        for image in rbd.RBD().mirror_image_status_list(pool)
+        for site in (image, *image["remote_statuses"])
+        if site.get("up") and STATES[site["state"]] == "replaying"
+    ]
 
 
 def remote_namespace_of(pool: "rados.Ioctx") -> Optional[str]:

@@ -15,6 +15,7 @@ const fromOperator = (series: SeriesValues, replica = 1): SeriesValues =>
 const leader = 'leader_election_master_status{name="rook-ceph-operator"}';
 const following = 'jackdaw_cache_following{kind="Pod",namespace="second"}';
 const followingEverywhere = 'jackdaw_cache_following{kind="Node",namespace=""}';
+const mirroring = 'jackdaw_mirroring_unwell{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
 const notReady =
   'jackdaw_object_not_ready_seconds{kind="CephBlockPool",namespace="rook-ceph",name="rbd"}';
 const ofController = (metric: string) => `${metric}{controller="cephcluster"}`;
@@ -87,6 +88,12 @@ export const operatorCases: AlertCases = {
     // the node is still dead
     silent: fromOperator({ 'jackdaw_fenced_node_needs_reboot{node="node3"}': "0x200" }),
     labels: { node: "node3" },
+  },
+  JackdawMirroringUnwell: {
+    fires: fromOperator({ [mirroring]: "0x2 1x200" }),
+    // a new image has no status at first
+    silent: fromOperator({ [mirroring]: "1x5 0x200" }),
+    labels: { kind: "CephBlockPool", namespace: "rook-ceph", name: "rbd" },
   },
   JackdawObjectNotReady: {
     fires: {

@@ -1,7 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { Registry } from "prom-client";
+import { CephBlockPool } from "../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephObjectStore } from "../../src/api/ceph-object-store/ceph-object-store.ts";
 import { assembleOperator } from "../../src/assemble-operator.ts";
+import { createMirroringGauge } from "../../src/kinds/ceph-block-pool/mirroring-metrics.ts";
 import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metrics.ts";
 import { fenceRecord } from "../../src/kinds/ceph-cluster/dead-nodes/record.ts";
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
@@ -13,6 +15,7 @@ import { makeCertificate } from "../../src/simkube/http/certificate.ts";
 import { typedStore } from "../../src/simkube/index.ts";
 import { base64 } from "../../src/text.ts";
 import { setPower } from "../support/applications.ts";
+import { objectOf } from "../support/store-objects.ts";
 import { createTestWorld } from "../support/test-world.ts";
 
 /**
@@ -49,12 +52,21 @@ export async function scrapeOperator(...seconds: readonly number[]): Promise<str
     metadata: named("store"),
     spec,
   });
+  const mirrored = {
+    replicated: { size: 1, requireSafeReplicaSize: false },
+    mirroring: { enabled: true, mode: "image" },
+  } as const;
+  await kube.create(CephBlockPool, objectOf(CephBlockPool, "mirrored", mirrored));
   const registry = new Registry();
   registerProcessMetrics(registry);
   const metrics = createRuntimeMetrics(registry);
   // the simulation has no HTTP client, which reports its requests
   metrics.kubeRequest({ verb: "list", kind: "Pod", code: "200", seconds: 0.01 });
-  const gauges = [createCertificateGauges(registry), createFenceGauge(registry)];
+  const gauges = [
+    createCertificateGauges(registry),
+    createFenceGauge(registry),
+    createMirroringGauge(registry),
+  ];
   const { manager } = assembleOperator({
     kube,
     connect: () => ceph,

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { Registry } from "prom-client";
 import { parseAllDocuments } from "yaml";
+import { createMirroringGauge } from "../../src/kinds/ceph-block-pool/mirroring-metrics.ts";
 import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metrics.ts";
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
@@ -61,6 +62,7 @@ function metricsPage(): string {
   createRuntimeMetrics(registry);
   createCertificateGauges(registry);
   createFenceGauge(registry);
+  createMirroringGauge(registry);
   registerProcessMetrics(registry);
   const metrics: readonly Metric[] = registry.getMetricsAsArray();
   const rows = metrics.map(({ name, type, labelNames = [], help }) => [

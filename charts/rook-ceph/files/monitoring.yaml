@@ -116,3 +116,11 @@ spec:
           annotations:
             summary: The certificate of CephObjectStore {{ $labels.name }} in namespace {{ $labels.namespace }} expires soon, or has expired
             description: Clients refuse an expired certificate. Put a new one into the Secret in the alert's label `secret`, or find out why its issuer has not renewed it; the operator then restarts the RGWs. The alert begins 14 days before the end, or for a short-lived certificate when a sixth of its life is left.
+        - alert: JackdawMirroringUnwell
+          expr: max by (kind, namespace, name) (jackdaw_mirroring_unwell) == 1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The mirroring of {{ $labels.kind }} {{ $labels.name }} in namespace {{ $labels.namespace }} is broken, or far behind its schedule
+            description: A failover would lose the writes since the last complete copy. Check that both clusters run, and that the CephRBDMirror of the one that receives the images reaches the other. `jackdaw status` shows the details.

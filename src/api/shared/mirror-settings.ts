@@ -17,6 +17,11 @@ function minutesOf(interval = ""): number | undefined {
   return Number(count) * (minutesIn[unit] ?? 0) || undefined;
 }
 
+/** The same for an interval that Ceph has listed, which may also be in weeks. */
+export function listedMinutesOf(interval: string): number | undefined {
+  return minutesOf(interval.replace(/^(\d+)w$/, (_, weeks: string) => `${Number(weeks) * 7}d`));
+}
+
 /** The start of a schedule. */
 interface Start {
   /** Hours, minutes and zone, which is all that Ceph before 21 keeps. */
@@ -81,12 +86,10 @@ export function isSameSchedule(
   { interval, start_time }: MirrorSchedule,
   wanted: ScheduleSpec,
 ): boolean {
-  // only Ceph's list has weeks
-  const inDays = interval.replace(/^(\d+)w$/, (_, weeks: string) => `${Number(weeks) * 7}d`);
   const listed = timeOf(start_time ?? "");
   const start = timeOf(wanted.startTime ?? "");
   const by = listed?.hasDate === true ? "inUtc" : "minutes";
-  return minutesOf(inDays) === minutesOf(wanted.interval) && listed?.[by] === start?.[by];
+  return listedMinutesOf(interval) === minutesOf(wanted.interval) && listed?.[by] === start?.[by];
 }
 
 /** The problems of the schedules of a pool or RADOS namespace. */

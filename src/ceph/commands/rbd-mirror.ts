@@ -1,3 +1,4 @@
+import { parseJson } from "../../text.ts";
 import type { Ceph } from "../ceph.ts";
 import type { Permit } from "../permit.ts";
 import { configKeyRemove } from "./config-key.ts";
@@ -174,16 +175,58 @@ export async function mirrorSchedules(
   ceph: Ceph,
   place: RbdPlace,
 ): Promise<readonly MirrorSchedule[]> {
+  return (await schedulesByLevel(ceph, place)).get(levelOf(place)) ?? [];
+}
+
+async function schedulesByLevel(ceph: Ceph, place: RbdPlace) {
   type Levels = Record<
     string,
     { readonly name: string; readonly schedule: readonly MirrorSchedule[] }
   >;
-  const level_spec = levelOf(place);
   const levels = await ceph.command<Levels>(
-    { prefix: "rbd mirror snapshot schedule list", level_spec },
+    { prefix: "rbd mirror snapshot schedule list", level_spec: levelOf(place) },
     { target: "mgr" },
   );
-  return Object.values(levels).find(({ name }) => name === level_spec)?.schedule ?? [];
+  return new Map(Object.values(levels).map(({ name, schedule }) => [name, schedule]));
+}
+
+/** The copy of an image that is mirrored by snapshots, in this cluster or in a peer. */
+export interface MirrorCopy {
+  readonly image: string;
+  /** When the source took the copy's newest complete snapshot, in milliseconds since 1970. */
+  readonly takenAt: number;
+  /** Those of this cluster: the image's own, or else those of its namespace or pool. */
+  readonly schedules: readonly MirrorSchedule[];
+}
+
+/** The copies that a daemon replays, without those that are not complete yet. Needs the mgr. */
+export async function mirrorCopies(ceph: Ceph, place: RbdPlace): Promise<MirrorCopy[]> {
+  const replays: Record<"image" | "description", string>[] = await inClient(ceph, {
+    prefix: "rbd mirror replay ls",
+    ...place,
+  });
+  const pool = { ...place, namespace: "" };
+  const levels = await schedulesByLevel(ceph, pool);
+  const inherited = levels.get(`${place.pool}/${place.namespace}/`) ?? levels.get(levelOf(pool));
+  return replays.flatMap(({ image, description }) => {
+    const seconds = snapshotSecondsIn(description);
+    const schedules = levels.get(`${levelOf(place)}${image}`) ?? inherited ?? [];
+    return seconds === undefined ? [] : { image, takenAt: seconds * 1000, schedules };
+  });
+}
+
+/** The JSON that follows the state in a description. With a journal, it has other keys. */
+interface ReplayFigures {
+  readonly replay_state?: string;
+  readonly local_snapshot_timestamp?: number;
+  readonly remote_snapshot_timestamp?: number;
+}
+
+function snapshotSecondsIn(description: string): number | undefined {
+  const figures = (parseJson(description.slice(description.indexOf("{"))) ?? {}) as ReplayFigures;
+  // an idle replay has nothing left to copy, and may lack the local time
+  const ifIdle = figures.replay_state === "idle" ? figures.remote_snapshot_timestamp : undefined;
+  return figures.local_snapshot_timestamp ?? ifIdle;
 }
 
 const scheduleArguments = (place: RbdPlace, { interval, start_time }: MirrorSchedule) => ({

@@ -105,8 +105,8 @@ describe("the mirroring of a pool", () => {
     );
     expect(await said({}, { direction: "both" })).toContain('has the direction "both"');
     expect(await said({ mon_host: "silent:6789" })).toContain("does not answer at silent:6789");
-    expect(await said({}, { token: peerSecret().data?.["token"] ?? "" })).toBe(
-      "Everything matches the spec",
+    expect(await said({}, { token: peerSecret().data?.["token"] ?? "" })).toMatch(
+      /^Everything matches the spec; warning: .* needs a CephRBDMirror/,
     );
   });
 

@@ -1,6 +1,8 @@
 import type { MirrorMode, MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
-import { shellWord } from "../../ceph/quote.ts";
+import { shellWord, visible } from "../../ceph/quote.ts";
 import { explainSecret } from "../../reconcile/read-secrets.ts";
+import { counted } from "../../text.ts";
+import type { MirroringTrouble } from "./trouble.ts";
 
 /** What is wrong with a peer's Secret. */
 export type SecretFlaw =
@@ -128,4 +130,37 @@ function explainFlaw(flaw: SecretFlaw): string {
     case "direction":
       return `has the direction ${JSON.stringify(flaw.value)}; it must be rx-only or rx-tx`;
   }
+}
+
+/** The words for a trouble. The subject of `predicate` is the mirroring. */
+export function explainTrouble(
+  trouble: MirroringTrouble,
+): Record<"predicate" | "detail" | "help", string> {
+  if (trouble.type === "late") {
+    const { count, names } = trouble;
+    return {
+      predicate: `is far behind its schedule for ${counted(count, "image")}`,
+      detail: `a failover would lose the latest writes to ${names.map((name) => visible(name)).join(", ")}${count > names.length ? " and others" : ""}`,
+      help: "check that the other cluster runs and can be reached, and that the source takes the scheduled snapshots",
+    };
+  }
+  const { type, health, daemonHealth, imageHealth, states } = trouble;
+  const images = states.map(([state, count]) => `${count} ${state}`).join(", ");
+  return {
+    predicate: `has the health ${health}`,
+    detail: `daemons: ${daemonHealth}, images: ${images || imageHealth}`,
+    help:
+      type === "daemons"
+        ? "a cluster that receives images needs a CephRBDMirror that reaches the other's mons and OSDs, and its peer's token"
+        : "rbd mirror pool status --verbose names the images and their errors, in the cluster that receives them",
+  };
+}
+
+/** How the operator's warning begins. `jackdaw status` makes its own problem in place of it. */
+export const mirroringWarningStart = "RBD mirroring ";
+
+/** The warning in the status of a pool or RADOS namespace. */
+export function warnOfTrouble(trouble: MirroringTrouble): string {
+  const { predicate, detail, help } = explainTrouble(trouble);
+  return `${mirroringWarningStart}${predicate} (${detail}); ${help}`;
 }

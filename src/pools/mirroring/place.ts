@@ -13,6 +13,7 @@ import {
   addMirrorSchedule,
   type MirrorInfo,
   type MirrorSchedule,
+  mirrorCopies,
   mirrorSchedules,
   poolReports,
   removeMirrorSchedule,
@@ -29,8 +30,9 @@ import {
 } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
-import { explainMirroring, type MirroringFact } from "./explain.ts";
-import { mirrorStatusOf } from "./summary.ts";
+import { explainMirroring, type MirroringFact, warnOfTrouble } from "./explain.ts";
+import { lateImages, mirrorStatusOf } from "./summary.ts";
+import { acceptsTrouble, isUnwell, mirroringTrouble } from "./trouble.ts";
 
 // What the mirroring of a pool and of a RADOS namespace have in common.
 
@@ -147,11 +149,16 @@ export async function scheduleAndReport(
   const schedules = canSchedule(place, info)
     ? await (wanted ? ensureSchedules(ceph, place, wanted) : mirrorSchedules(ceph, place))
     : [];
+  const copies = isOn && "replaying" in info.states ? await mirrorCopies(ceph, place) : [];
+  const late = lateImages(copies, world.now);
+  const found = isOn
+    ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules, late })
+    : undefined;
+  const trouble = acceptsTrouble(world.object, world.cluster) ? undefined : mirroringTrouble(found);
   return {
     outcome: everyMs === undefined ? done : doneFor(everyMs),
-    found: isOn
-      ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules })
-      : undefined,
+    found,
+    warnings: trouble && isUnwell(trouble) ? [warnOfTrouble(trouble)] : [],
     remarks:
       wanted === undefined && schedules.length > 0
         ? [explainMirroring({ type: "otherSchedules", schedules })]

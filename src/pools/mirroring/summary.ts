@@ -1,8 +1,33 @@
+import { listedMinutesOf } from "../../api/shared/mirror-settings.ts";
 import type { MirrorStatus } from "../../api/shared/mirror-status-schema.ts";
 import type { RbdPlace } from "../../ceph/commands/rbd.ts";
-import type { MirrorInfo, MirrorSchedule, PoolReport } from "../../ceph/commands/rbd-mirror.ts";
+import type {
+  MirrorCopy,
+  MirrorInfo,
+  MirrorSchedule,
+  PoolReport,
+} from "../../ceph/commands/rbd-mirror.ts";
 
 const healths = ["OK", "WARNING", "ERROR"] as const;
+
+/** Daemons report only now and then, and the clocks of two sites may differ. */
+const graceMinutes = 10;
+const mostNamed = 3;
+
+/**
+ * The sorted names of the images whose copy is far older than their schedule. A copy gets one
+ * interval until the next snapshot, and one for its transfer. Ceph also takes and copies the
+ * snapshots of an idle image. An image without a schedule is never late.
+ */
+export function lateImages(copies: readonly MirrorCopy[], now: number): string[] {
+  const late = copies.filter(({ takenAt, schedules }) => {
+    const minutes = Math.min(
+      ...schedules.flatMap(({ interval }) => listedMinutesOf(interval) ?? []),
+    );
+    return now - takenAt > (2 * minutes + graceMinutes) * 60_000;
+  });
+  return [...new Set(late.map(({ image }) => image))].sort();
+}
 
 /**
  * The status fields of a pool or RADOS namespace, with the health that `rbd mirror pool status`
@@ -14,7 +39,12 @@ export function mirrorStatusOf(
   {
     reports,
     schedules,
-  }: { readonly reports: readonly PoolReport[]; readonly schedules: readonly MirrorSchedule[] },
+    late = [],
+  }: {
+    readonly reports: readonly PoolReport[];
+    readonly schedules: readonly MirrorSchedule[];
+    readonly late?: readonly string[];
+  },
 ): MirrorStatus {
   const callouts = reports.flatMap((report) => Object.values(report.callouts ?? {}));
   const levels = callouts.map(({ level }) => ["warning", "error"].indexOf(level) + 1);
@@ -38,6 +68,9 @@ export function mirrorStatusOf(
         states,
       },
       ...(details === "" ? {} : { details }),
+      ...(late.length > 0 && {
+        lateImages: { count: late.length, names: late.slice(0, mostNamed) },
+      }),
     },
     mirroringInfo: { mode, site_name, peers: peers.map(({ access: _access, ...peer }) => peer) },
     snapshotScheduleStatus: { snapshotSchedules: items.length === 0 ? [] : [{ ...place, items }] },

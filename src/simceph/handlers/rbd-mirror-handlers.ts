@@ -84,6 +84,7 @@ export const rbdMirrorHandlers: Readonly<SimHandlers> = {
       states: images === 0 ? {} : { unknown: images },
     };
   }),
+  "rbd mirror replay ls": served(() => []),
   "rbd mirror namespace ls": served(mirrored),
   "rbd mirror mode set": served((objects, call) => {
     const namespace = text(call, "namespace");

@@ -3,6 +3,7 @@ import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-
 import { omapKeys } from "../../../src/ceph/commands/object.ts";
 import {
   endMirrorMode,
+  mirrorCopies,
   mirrorInfo,
   receiveFromPeer,
   removeMirrorPeer,
@@ -10,6 +11,7 @@ import {
 import { permitted } from "../../../src/ceph/permit.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
 import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
+import { lateImages } from "../../../src/pools/mirroring/summary.ts";
 import type { PeerSecret } from "../../../src/pools/mirroring/tokens.ts";
 import type { Act, ChildWorld } from "../../../src/reconcile/pass/pass.ts";
 import { eventually } from "../support/eventually.ts";
@@ -85,11 +87,8 @@ describe.each(["sid", "trixie"])("a mirrored pool in the Ceph of Debian %s", (su
   });
 });
 
-/**
- * A second cluster `b` with the image `back`. It only copies from the first one, whose config-key
- * `token` has b's token.
- */
-const twoClusters = `
+/** Starts a second cluster, for which the function `b` runs a program. */
+const secondCluster = `
 fsid=$(cat /proc/sys/kernel/random/uuid) uuid=$(cat /proc/sys/kernel/random/uuid) address='[v2:127.0.0.1:3301]'
 sed -e "s/^fsid.*/fsid = $fsid/" -e "s/^mon_host.*/mon_host = $address/" /etc/ceph/ceph.conf >/etc/ceph/b.conf
 b() { "$1" --cluster b "\${@:2}"; }
@@ -99,11 +98,17 @@ ceph-authtool --create-keyring $admin --gen-key -n client.admin --cap mon 'allow
 ceph-authtool --create-keyring /tmp/b-mon --gen-key -n mon. --cap mon 'allow *' --import-keyring $admin
 monmaptool --create --fsid "$fsid" --addv a "$address" /tmp/b-monmap
 b ceph-mon --mkfs -i a --monmap /tmp/b-monmap --keyring /tmp/b-mon
-b ceph-mon -i a
+b ceph-mon -i a --pid-file /tmp/b-mon.pid
 b ceph osd new "$uuid"
 b ceph auth get-or-create osd.0 mon 'allow profile osd' osd 'allow *' -o /var/lib/ceph/osd/b-0/keyring
 b ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
-b ceph-osd -i 0
+b ceph-osd -i 0 --pid-file /tmp/b-osd.pid`;
+
+/**
+ * A second cluster `b` with the image `back`. It only copies from the first one, whose config-key
+ * `token` has b's token.
+ */
+const twoClusters = `${secondCluster}
 for run in env b; do $run ceph osd pool create images 1; $run rbd pool init images; $run rbd mirror pool enable images pool; done
 b rbd create images/back --size 4 --image-feature exclusive-lock,journaling
 rbd mirror pool peer bootstrap create images >/tmp/token
@@ -155,4 +160,42 @@ describe("the source of one-way mirroring between two clusters", () => {
       },
     );
   }, 300_000);
+});
+
+/** The first cluster copies the image `idle` from `b`, which has no mgr to take its snapshots. */
+const bySnapshots = `${secondCluster}
+for run in env b; do $run ceph osd pool create images 1; $run rbd pool init images; $run rbd mirror pool enable images image; done
+b rbd create images/idle --size 4
+b rbd mirror image enable images/idle snapshot
+b rbd mirror pool peer bootstrap create images >/tmp/token
+rbd mirror pool peer bootstrap import --direction rx-only images /tmp/token
+rbd mirror snapshot schedule add --pool images 1m
+rbd-mirror -n client.admin`;
+
+describe("the copy of an idle image", () => {
+  let alone: RgwAlone;
+  beforeAll(async () => {
+    alone = await startRgwAlone("sid", bySnapshots);
+  }, 400_000);
+  afterAll(() => alone.stop());
+
+  const copies = () => mirrorCopies(alone.ceph, place);
+  const copiedAfter = async (time: number) => {
+    const check = async () => expect((await copies())[0]?.takenAt).toBeGreaterThan(time);
+    await eventually("the snapshot has arrived", check, { seconds: 120, everyMs: 5000 });
+    return (await copies())[0]?.takenAt ?? 0;
+  };
+
+  test("follows each snapshot, and gets late but still replays once its source has stopped", async () => {
+    const first = await copiedAfter(0);
+    await alone.exec("rbd", "--cluster", "b", "mirror", "image", "snapshot", "images/idle");
+    const second = await copiedAfter(first);
+    expect(lateImages(await copies(), Date.now())).toEqual([]);
+
+    // the daemon reports every 30 s
+    await alone.exec("bash", "-ec", "kill -9 $(cat /tmp/b-mon.pid /tmp/b-osd.pid); sleep 45");
+
+    expect((await mirrorInfo(alone.ceph, place)).states).toEqual({ replaying: 1 });
+    expect(lateImages(await copies(), second + 13 * 60_000)).toEqual(["idle"]);
+  }, 400_000);
 });

@@ -73,7 +73,9 @@ const clusterValues = {
  * node.
  */
 const isOutOfReach = (metric: string) =>
-  /^(node|kube|kubelet|ceph_(rbd|cephfs)_mirror|jackdaw_(certificate|fenced))_/.test(metric);
+  /^(node|kube|kubelet|ceph_(rbd|cephfs)_mirror|jackdaw_(certificate|fenced|mirroring))_/.test(
+    metric,
+  );
 
 const metrics = ruleSets.flatMap(scrapedMetricsOf).filter((metric) => !isOutOfReach(metric));
 const queries = ["ceph", "ceph-osds", "ceph-pools", "ceph-rgws", "ceph-mdss", "operator"]

@@ -14,6 +14,7 @@ import { clientFiles, writeClientFiles } from "../../../ceph/client-config.ts";
 import { createSessionConnector } from "../../../ceph/exec/session-connector.ts";
 import { createRadosConnector } from "../../../ceph/librados/rados-connector.ts";
 import { shareAnswers } from "../../../ceph/share-answers.ts";
+import { createMirroringGauge } from "../../../kinds/ceph-block-pool/mirroring-metrics.ts";
 import { createFenceGauge } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { createCertificateGauges } from "../../../kinds/ceph-object-store/certificate-metrics.ts";
 import {
@@ -119,7 +120,11 @@ export async function runOperator(
   const settings = current();
   const usesLibrados = settings.cephTransport === "librados";
   const electionKube = createHttpKube({ ...client, patienceMs: electionPatienceMs });
-  const gauges = [createCertificateGauges(registry), createFenceGauge(registry)];
+  const gauges = [
+    createCertificateGauges(registry),
+    createFenceGauge(registry),
+    createMirroringGauge(registry),
+  ];
   const parts: Omit<OperatorParts, "deviceIntervalMs" | "kube"> = {
     electionKube,
     connect: connectorOf(usesLibrados, client),

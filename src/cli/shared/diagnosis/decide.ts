@@ -20,6 +20,7 @@ import { uncheckedCertificates } from "./problems/certificates.ts";
 import { withholdRemedies } from "./problems/deletions.ts";
 import { uncheckedDisks } from "./problems/disks.ts";
 import { uncheckedVolumes } from "./problems/gone-volumes.ts";
+import { uncheckedCopies } from "./problems/mirroring.ts";
 import { withSuspects } from "./problems/network.ts";
 
 /**
@@ -154,7 +155,12 @@ export function decide(seen: Examined, access: Omit<Target, "namespace"> = {}): 
     subject: subjectStatus(seen),
     problems,
     notChecked: stepsOf(
-      [...uncheckedOfRgws(seen), ...uncheckedVolumes(seen), ...uncheckedDisks(seen)],
+      [
+        ...uncheckedOfRgws(seen),
+        ...uncheckedVolumes(seen),
+        ...uncheckedDisks(seen),
+        ...uncheckedCopies(seen, states),
+      ],
       target,
     ),
   });

@@ -176,7 +176,7 @@ function renderNotChecked({ state, notChecked }: Status, { paint, width }: Page)
   if (state === "fault" || state === "outage") return [];
   return notChecked.map(({ text, commands }) =>
     [
-      wrap(`Not checked: ${text}:`, width),
+      wrap(`Not checked: ${text}${commands.length > 0 ? ":" : ""}`, width),
       ...commands.map((command) => `  ${paint("cyan", command)}`),
     ].join("\n"),
   );

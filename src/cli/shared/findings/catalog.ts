@@ -114,8 +114,9 @@ export const catalog = {
     },
     MirroringUnwell: {
       meaning:
-        "Under Rook, Ceph reports that the mirroring of a pool is not well. While images only sync, this is a note.",
-      remedy: "Check the CephRBDMirror of the cluster that receives the images.",
+        "Ceph reports that the mirroring of a pool or RADOS namespace is not well, or Jackdaw has found a copy that is far older than its schedule. While images only sync, this is a note.",
+      remedy:
+        "Check the CephRBDMirror of the cluster that receives the images, and its connection to the source.",
     },
   },
   "Nodes and Pods": {

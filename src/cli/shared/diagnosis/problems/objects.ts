@@ -6,6 +6,7 @@ import { advise } from "../../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { apps, saySilent } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { mirroringWarningStart } from "../../../../pools/mirroring/explain.ts";
 import { explainFault, formatFault } from "../../../../reconcile/health/explain.ts";
 import { healthReasons } from "../../../../reconcile/health/reasons.ts";
 import { servedWithout } from "../../../../reconcile/health/spare-daemons.ts";
@@ -18,12 +19,12 @@ import { pathOf } from "../applications/waits.ts";
 import type { Observed } from "../observe.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { quotedCauses } from "../rook/errors.ts";
-import { mirroringProblems } from "../rook/mirroring.ts";
 import { unseen } from "../rook/status.ts";
 import { daemonTopic, type Topic } from "../topics.ts";
 import { faultsOf } from "./ceph-faults.ts";
 import { claimsOfObject } from "./claims.ts";
 import { hazardsOf } from "./hazards.ts";
+import { mirroringProblems } from "./mirroring.ts";
 import { remedyOf } from "./object-remedies.ts";
 import type { ObjectState } from "./object-states.ts";
 
@@ -238,7 +239,9 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
     formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length),
   );
   const isNew = (warning: string) =>
-    !warning.startsWith(servedWithout) && !remedies.some((remedy) => warning.endsWith(remedy));
+    !warning.startsWith(servedWithout) &&
+    !warning.startsWith(mirroringWarningStart) &&
+    !remedies.some((remedy) => warning.endsWith(remedy));
   // the command reports hazards itself, with their codes
   const ofHazards = hazardsOf(seen).map(
     ({ severity, inStatus }) => `${severity === "warning" ? warningMark : "; "}${inStatus}`,

@@ -1,0 +1,109 @@
+import { expect, test } from "@jest/globals";
+import { Registry } from "prom-client";
+import { peerSecret } from "../../../../../test/kinds/ceph-rbd-mirror/peers.ts";
+import { statusScene } from "../../../../../test/support/status-scene.ts";
+import { keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
+import { CephBlockPool } from "../../../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephFilesystem } from "../../../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephObjectZone } from "../../../../api/ceph-object-zone/ceph-object-zone.ts";
+import { acceptAnnotation } from "../../../../hazards/find-hazards.ts";
+import { createMirroringGauge } from "../../../../kinds/ceph-block-pool/mirroring-metrics.ts";
+import { type CachedKube, Secret } from "../../../../kube/index.ts";
+
+/** What differs from a pool with an hourly schedule, whose daemon has just copied one image. */
+interface Given {
+  readonly states?: object;
+  readonly report?: object;
+  readonly peers?: readonly object[];
+  readonly ageHours?: number;
+  readonly imageInterval?: string;
+  readonly accepted?: string;
+}
+
+async function mirroredPool(given: Given) {
+  const { states = { replaying: 1 }, peers, ageHours = 0, imageInterval, accepted } = given;
+  const { world, kube, look } = await statusScene();
+  const taken = Math.floor(world.clock.now() / 1000) - ageHours * 3600;
+  const description = `replaying, {"local_snapshot_timestamp":${taken},"remote_snapshot_timestamp":${taken},"replay_state":"idle"}`;
+  const json = JSON.stringify({ 2: { name: "images", leader: true, ...given.report } });
+  const own = { name: "images/disk", schedule: [{ interval: imageInterval, start_time: null }] };
+  const additions: Record<string, object> = {
+    "service status": { "rbd-mirror": { 1: { status: { json } } } },
+    "rbd mirror info": { states, ...(peers && { peers }) },
+    "rbd mirror snapshot schedule list": imageInterval ? { own } : {},
+  };
+  world.ceph.surround(async ({ prefix }, run) => {
+    if (prefix === "rbd mirror replay ls") return [{ image: "disk", description }];
+    return prefix in additions ? { ...((await run()) as object), ...additions[prefix] } : run();
+  });
+  await kube.create(Secret, peerSecret());
+  await kube.mergePatch(CephBlockPool, keyOf("images"), {
+    metadata: { annotations: accepted ? { [acceptAnnotation]: accepted } : {} },
+    spec: {
+      mirroring: {
+        enabled: true,
+        mode: "image",
+        peers: { secretNames: peers ? [] : ["peer"] },
+        snapshotSchedules: [{ interval: "1h" }],
+      },
+    },
+  });
+  await world.settle();
+  const registry = new Registry();
+  const health = () => ({ kinds: [{ kind: CephBlockPool.kind, synced: true }] });
+  createMirroringGauge(registry)({ ...kube, health } as unknown as CachedKube);
+  const { status } = (await kube.get(CephBlockPool, keyOf("images"))) ?? {};
+  return {
+    ...(await look()),
+    phase: status?.phase,
+    messages: status?.conditions?.map(({ message }) => message).join(),
+    gauge: (await registry.getMetricsAsJSON())[0]?.values[0]?.value,
+  };
+}
+
+const callouts = { 1: { level: "error", text: "unable to connect to remote cluster" } };
+const noDaemon = { name: "another-pool" };
+
+test.each<[string, Given, string]>([
+  ["images in split-brain", { states: { error: 3 } }, "3 error"],
+  ["a daemon that cannot reach its peer", { report: { callouts } }, "daemons: ERROR"],
+  ["no daemon", { states: {}, report: noDaemon }, "daemons: WARNING"],
+  ["an old copy that still replays", { ageHours: 3 }, "writes to disk"],
+  [
+    "an old copy beside a new one",
+    { ageHours: 3, states: { replaying: 1, syncing: 1 } },
+    "to disk",
+  ],
+])("a pool with %s is Ready, with a warning, a problem and a metric", async (_, given, words) => {
+  const text = expect.stringContaining(words);
+
+  expect(await mirroredPool(given)).toMatchObject({
+    problems: [{ code: "MirroringUnwell", severity: "warning", detail: text }],
+    phase: "Ready",
+    messages: text,
+    gauge: 1,
+  });
+});
+
+test.each<[string, Given, number]>([
+  ["a copy that has missed one snapshot", { ageHours: 2 }, 0],
+  ["an image with a longer schedule of its own", { ageHours: 20, imageInterval: "1d" }, 0],
+  ["an image that syncs", { states: { syncing: 1 } }, 0],
+  ["a source without a daemon", { report: noDaemon, peers: [{ direction: "tx-only" }] }, 0],
+  ["a pool without peers and images", { report: noDaemon, peers: [], states: {} }, 0],
+  ["an accepted fault", { ageHours: 3, accepted: "MirroringUnwell" }, 1],
+])("%s gets no warning", async (_, given, gauge) => {
+  expect(await mirroredPool(given)).toMatchObject({
+    state: "healthy",
+    messages: expect.not.stringContaining("RBD mirroring"),
+    gauge,
+  });
+});
+
+test("the copies of file systems and zones are listed as not checked", async () => {
+  const { kube, look } = await statusScene();
+  await kube.mergePatch(CephFilesystem, keyOf("myfs"), { spec: { mirroring: { enabled: true } } });
+  await kube.create(CephObjectZone, objectOf(CephObjectZone, "east", { zoneGroup: "europe" }));
+
+  expect(JSON.stringify((await look()).notChecked)).toMatch(/CephFilesystem myfs.*zones/);
+});

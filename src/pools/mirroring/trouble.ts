@@ -1,0 +1,71 @@
+// Ceph has no health check for mirroring. The operator's warning, its metric and `jackdaw status`
+// all judge the fields of the status, which Rook writes too.
+
+import { howAccepted } from "../../hazards/acceptance.ts";
+import { acceptedBy } from "../../hazards/find-hazards.ts";
+import type { KubeObject } from "../../kube/index.ts";
+
+/** The part of a status that repeats what Ceph says of mirroring. */
+interface Reported {
+  readonly mirroringStatus?: {
+    readonly summary?: Partial<Record<"health" | "daemon_health" | "image_health", string>> & {
+      readonly states?: Readonly<Record<string, number>>;
+    };
+    /** Rook does not write it. */
+    readonly lateImages?: LateImages;
+  };
+  readonly mirroringInfo?: { readonly peers?: readonly { readonly direction?: string }[] };
+}
+
+/** `names` are the first of them. */
+interface LateImages {
+  readonly count: number;
+  readonly names: readonly string[];
+}
+
+/** What is wrong with the mirroring of a pool or RADOS namespace. `syncing` ends by itself. */
+export type MirroringTrouble =
+  | ({ readonly type: "late" } & LateImages)
+  | {
+      readonly type: "daemons" | "images" | "syncing";
+      readonly health: string;
+      readonly daemonHealth: string | undefined;
+      readonly imageHealth: string | undefined;
+      /** The numbers of the images that are not well, by state. */
+      readonly states: readonly (readonly [string, number])[];
+    };
+
+/** Ceph also calls it a warning while an image passes through these states. */
+const passingStates: readonly string[] = ["syncing", "starting_replay", "stopping_replay"];
+
+/** Whether an object's status has a health of RBD mirroring. */
+export const reportsMirroring = (status: object = {}): boolean =>
+  (status as Reported).mirroringStatus?.summary !== undefined;
+
+/** The worst trouble in an object's status; undefined if it reports none. */
+export function mirroringTrouble(status: object = {}): MirroringTrouble | undefined {
+  const { mirroringStatus: { summary = {}, lateImages } = {}, mirroringInfo }: Reported = status;
+  const { health, daemon_health: daemonHealth, image_health: imageHealth } = summary;
+  const late = lateImages && ({ type: "late", ...lateImages } as const);
+  if (health !== "WARNING" && health !== "ERROR") return late;
+  const states = Object.entries(summary.states ?? {}).filter(
+    ([state, count]) => count > 0 && state !== "replaying" && state !== "stopped",
+  );
+  const facts = { health, daemonHealth, imageHealth, states };
+  // A cluster that only sends needs no daemon. A namespace has no peers, so its pool reports this.
+  const receives = mirroringInfo?.peers?.some(({ direction }) => direction !== "tx-only") ?? true;
+  if (receives && daemonHealth !== "OK") return { type: "daemons", ...facts };
+  if (imageHealth === "OK") return late;
+  const isPassing = states.length > 0 && states.every(([state]) => passingStates.includes(state));
+  return isPassing ? (late ?? { type: "syncing", ...facts }) : { type: "images", ...facts };
+}
+
+/** Whether a failover would lose more than the schedule allows, until a user acts. */
+export const isUnwell = (trouble: MirroringTrouble | undefined): boolean =>
+  trouble !== undefined && trouble.type !== "syncing";
+
+/** Whether the annotation of the object or of its CephCluster accepts the warning. */
+export function acceptsTrouble(object: KubeObject, cluster: KubeObject | undefined): boolean {
+  const warning = { code: "MirroringUnwell", cause: object.metadata.name };
+  return [object, cluster].some((each) => howAccepted(warning, acceptedBy(each)) !== undefined);
+}

@@ -70,6 +70,10 @@ spec:
               value: "1073741824"
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-ceph-log
               mountPath: /var/log/ceph

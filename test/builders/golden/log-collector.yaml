@@ -59,6 +59,10 @@ spec:
               value: "500000000"
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-ceph-log
               mountPath: /var/log/ceph

@@ -196,6 +196,8 @@ spec:
               value: --public-addr
             - name: MGR_ID
               value: a
+            - name: HAS_PEERS
+              value: "true"
             - name: CEPH_ARGS
               value: --mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring
           ports:
@@ -217,6 +219,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-config-override
               mountPath: /etc/ceph

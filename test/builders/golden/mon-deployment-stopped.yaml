@@ -211,6 +211,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-config-override
               mountPath: /etc/ceph

@@ -201,6 +201,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-config-override
               mountPath: /etc/ceph
@@ -246,11 +249,8 @@ spec:
             preStop:
               exec:
                 command:
-                  - /bin/bash
-                  - -c
-                  - <drain.sh>
-                  - drain
-                  - 0050|01BB
+                  - sleep
+                  - "5"
         - name: ops-log
           image: quay.io/ceph/ceph:v20.2.4
           imagePullPolicy: IfNotPresent
@@ -268,6 +268,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: ops-log
               mountPath: /var/log/rgw

@@ -207,6 +207,9 @@ spec:
             capabilities:
               drop:
                 - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault
           volumeMounts:
             - name: rook-config-override
               mountPath: /etc/ceph
@@ -248,11 +251,8 @@ spec:
             preStop:
               exec:
                 command:
-                  - /bin/bash
-                  - -c
-                  - <drain.sh>
-                  - drain
-                  - 1F90
+                  - sleep
+                  - "5"
       volumes:
         - name: rook-config-override
           projected:

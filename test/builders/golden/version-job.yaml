@@ -56,3 +56,12 @@ spec:
               value: quay.io/ceph/ceph:v20.2.4
           terminationMessagePath: /tmp/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            privileged: false
+            readOnlyRootFilesystem: false
+            capabilities:
+              drop:
+                - NET_RAW
+            allowPrivilegeEscalation: false
+            seccompProfile:
+              type: RuntimeDefault

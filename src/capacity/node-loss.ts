@@ -35,6 +35,14 @@ export function fragilePools(
   });
 }
 
+/** The pools whose rules allow a PG that has fewer copies than `min_size` without these OSDs. */
+export function poolsAtRiskWithout(maps: Maps, osds: ReadonlySet<number>): PoolDetail[] {
+  return layOutRules(maps).layouts.flatMap((layout) => {
+    const lost = mostCopiesIn(layout, ({ id }) => (osds.has(id) ? "lost" : undefined));
+    return layout.pools.filter(({ size, min_size }) => size - lost < min_size);
+  });
+}
+
 /** The most copies or chunks of a PG in one place; 0 if the model cannot follow the rule. */
 function mostCopiesIn(
   { spreads = [] }: Layout,

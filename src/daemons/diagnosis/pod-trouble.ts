@@ -328,6 +328,10 @@ function schedulingDetail(message: string, pod: Pod): string {
     : `${intro}: ${left.join(", ")}`;
 }
 
+/** Whether the scheduler's message says that another Pod keeps this one off a node. */
+export const isPodInTheWay = (message: string): boolean =>
+  /anti-affinity rules|free ports/.test(message);
+
 function schedulingHelp(
   message: string,
   fields: SettingFields,
@@ -341,7 +345,7 @@ function schedulingHelp(
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in
   // the message is that of another node
-  if (pinned !== undefined && /anti-affinity rules|free ports/.test(message))
+  if (pinned !== undefined && isPodInTheWay(message))
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
   // the message also counts the taints of nodes that the Pod is not meant for
   const isCordoned = node?.spec?.unschedulable === true && /unschedulable/.test(message);

@@ -15,13 +15,14 @@ import { cephFigures, daemonFigures, driverFigures, type Figures } from "./figur
 import { factsOf, findProblems } from "./finders.ts";
 import { involvedIn } from "./involved.ts";
 import type { Observed } from "./observe.ts";
-import { groupProblems, helpToWait, type Problem, type ProblemGroup } from "./problem.ts";
+import type { Problem } from "./problem.ts";
 import { uncheckedCertificates } from "./problems/certificates.ts";
 import { withholdRemedies } from "./problems/deletions.ts";
 import { uncheckedDisks } from "./problems/disks.ts";
 import { uncheckedVolumes } from "./problems/gone-volumes.ts";
 import { uncheckedCopies } from "./problems/mirroring.ts";
 import { withSuspects } from "./problems/network.ts";
+import { groupProblems, type ProblemGroup } from "./ranking.ts";
 
 /**
  * All that `jackdaw status` says; `--output json` prints it, and docs/troubleshoot/status.md describes
@@ -237,11 +238,7 @@ function repeats(lastResort: Advice, help: readonly Advice[]): boolean {
 
 function tell(group: ProblemGroup, target: Target): ToldProblem {
   const { severity, cause, effects } = group;
-  const { code, summary, detail, since } = cause;
-  // waiting is no remedy for work that has an effect for which a user has to act
-  const isWorse = severity !== cause.severity && cause.help.includes(helpToWait);
-  const { help, fallback } =
-    (isWorse ? effects.find((each) => each.severity === severity) : undefined) ?? cause;
+  const { code, summary, detail, since, help, fallback } = cause;
   const own = stepsOf(help, target);
   const hasCommand = own.some(({ commands }) => commands.length > 0);
   const ofCause = cause.lastResort === undefined ? [] : [cause.lastResort];

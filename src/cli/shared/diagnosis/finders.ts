@@ -184,10 +184,15 @@ export const finders: readonly Finder[] = [
     explains: ["mds"],
   },
   {
+    name: "Pods that restart",
+    find: ({ seen }) => restartProblems(seen),
+    explains: ["object"],
+  },
+  {
     name: "daemons that Ceph holds back",
     find: ({ seen }) => cephCauses(seen),
     explains: ["osd", "flags", "mds"],
-    follows: ["mds"],
+    follows: ["mds", "object"],
   },
   {
     name: "nodes in maintenance",
@@ -208,14 +213,10 @@ export const finders: readonly Finder[] = [
     follows: anyDaemon,
   },
   {
-    name: "Pods that restart",
-    find: ({ seen }) => restartProblems(seen),
-  },
-  {
     name: "Ceph's health",
     find: ({ seen, isOperatorDown }) => cephProblems(seen, isOperatorDown),
     explains: [...obstacles, "copies", "flags", "noSpace", "mgr", ...checkTopics("explains")],
-    follows: [...obstacles, "slow", "network", "mgr", ...checkTopics("follows")],
+    follows: [...obstacles, "slow", "network", "mgr", "object", ...checkTopics("follows")],
   },
   {
     name: "daemons that wait for Ceph",

@@ -187,6 +187,20 @@ describe("a drain", () => {
     ]);
   });
 
+  test("beside a pool that needs all its copies is to be ended now", async () => {
+    const { world, after } = await drained();
+    await world.ceph
+      .admin()
+      .command({ prefix: "osd pool set", pool: ".mgr", var: "min_size", val: "3" });
+    const [problem] = (await after(120, 60)).problems;
+
+    expect(problem).toMatchObject({
+      severity: "outage",
+      detail: expect.stringContaining("min_size"),
+      remedy: [{ text: "end the maintenance now", commands: ["kubectl uncordon node2"] }],
+    });
+  });
+
   test("of a second node by force, which ends the quorum, is an outage", async () => {
     const { kube, cordon, world, look } = await drained();
     await cordon("node3", true);
@@ -198,6 +212,18 @@ describe("a drain", () => {
     expect(verdictsOf(status)[0]).toBe("outage NodeInMaintenance");
     expect(commandsOf(status)).toContain("kubectl uncordon node3");
   });
+});
+
+test("a new Pod does not give a daemon that never starts more time", async () => {
+  const { world, kube, after } = await plannedScene();
+  world.sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 86_400_000 }));
+  const stateWithNewPod = async () => {
+    for (const { metadata } of await kube.list(Pod, { labels: { "ceph-osd-id": "0" } }))
+      await kube.delete(Pod, metadata);
+    return (await after(540, 60)).state;
+  };
+
+  expect([await stateWithNewPod(), await stateWithNewPod()]).toEqual(["progress", "fault"]);
 });
 
 describe("a restart of mons", () => {

@@ -4,17 +4,26 @@
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { knowsAes256k, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
+import { isPodInTheWay } from "../../../daemons/diagnosis/pod-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { generationOf, keyRecordOf } from "../../../daemons/key-record.ts";
+import { appOf } from "../../../daemons/labels.ts";
 import { labelled, withHostname } from "../../../daemons/lookups.ts";
-import { hasEnded, readySince, runningSince, timeOf } from "../../../daemons/pod/pods.ts";
+import { monConfirmation, replaceMonAnnotation } from "../../../daemons/mon-request.ts";
+import {
+  hasEnded,
+  readySince,
+  runningSince,
+  timeOf,
+  unreadySince,
+} from "../../../daemons/pod/pods.ts";
 import {
   hostnameOf,
   matchesAffinity,
   untoleratedTaint,
 } from "../../../daemons/pod/schedulable-nodes.ts";
 import { apps, closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
-import type { KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
+import type { Deployment, KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
 import type { OperatorState } from "../rules/operator.ts";
 import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
@@ -26,6 +35,10 @@ import { objectStates } from "./problems/object-states.ts";
 const operatorStartMs = 300_000;
 /** Milliseconds within which a node that is ready again loses its taints, and starts its Pods. */
 const returnMs = 120_000;
+/** Milliseconds within which the scheduler places a Pod that fits. */
+const schedulingMs = 2000;
+/** Milliseconds within which a Pod ends, and the scheduler gives its node to the next. */
+const handoverMs = 90_000;
 /** Milliseconds by which the taint with the time of a cordon may follow the first eviction. */
 const taintDelayMs = 10_000;
 /** Milliseconds within which the mons notice that one has come or gone, and elect a leader. */
@@ -40,10 +53,72 @@ export const maintenanceMsOf = ({ cluster }: Observed): number =>
 const schedulingOf = ({ status }: Pod) =>
   status?.conditions?.find(({ type }) => type === "PodScheduled");
 
-/** When a Pod got its node, in milliseconds since 1970; 0 if it has none, or does not say. */
+/**
+ * When a Pod that had to wait for a node got one, in milliseconds since 1970; else 0. A Pod that
+ * got its node at once is merely new, which is no sign of progress.
+ */
 export function scheduledAt(pod: Pod): number {
   const scheduling = schedulingOf(pod);
-  return scheduling?.status === "True" ? (timeOf(scheduling.lastTransitionTime) ?? 0) : 0;
+  const at = scheduling?.status === "True" ? (timeOf(scheduling.lastTransitionTime) ?? 0) : 0;
+  return at - (timeOf(pod.metadata.creationTimestamp) ?? 0) > schedulingMs ? at : 0;
+}
+
+function conditionOfDaemon({ deployments }: Observed, pod: Pod, type: string) {
+  const id = pod.metadata.labels?.["ceph_daemon_id"] ?? "";
+  const deployment = labelled(deployments, "ceph_daemon_id", id).find(
+    (each) => appOf(each) === appOf(pod),
+  );
+  return deployment?.status?.conditions?.find((each) => each.type === type);
+}
+
+/**
+ * Since when the daemon of an unready Pod is away, in milliseconds since 1970. Its Deployment and
+ * the nodes for which it waits outlive the Pod, so a new Pod does not start this time again.
+ */
+export function absentSince(seen: Observed, pod: Pod, awaited: readonly Node[] = []): number {
+  const available = conditionOfDaemon(seen, pod, "Available");
+  const earlier = [
+    available?.status === "False" ? timeOf(available.lastTransitionTime) : undefined,
+    ...awaited.map((node) => nodeTrouble(node)?.since),
+  ].filter((at) => at !== undefined);
+  return Math.min(unreadySince(pod, seen.now), ...earlier);
+}
+
+/**
+ * Since when that daemon has been trying to start. Only a new chance starts this time again: a
+ * roll-out, the return of its node, or the end of its wait for a node.
+ */
+export function startingSince(seen: Observed, pod: Pod, node: Node | undefined): number {
+  const rolledOut = conditionOfDaemon(seen, pod, "Progressing")?.lastUpdateTime;
+  const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
+  const chance = Math.max(timeOf(rolledOut) ?? 0, timeOf(ready?.lastTransitionTime) ?? 0);
+  // Kubernetes also updates the condition when a roll-out misses its deadline
+  const taken = Math.min(chance, unreadySince(pod, seen.now));
+  return Math.max(absentSince(seen, pod), taken, scheduledAt(pod));
+}
+
+/**
+ * Whether a Pod that the operator has just rolled out may wait for its predecessor to end. Two mons
+ * cannot share a node, and neither can two RGWs on the host network.
+ */
+export function awaitsPredecessor(seen: Observed, pod: Pod, trouble: Trouble | undefined): boolean {
+  if (trouble?.code !== "unschedulable" || !isPodInTheWay(trouble.detail ?? "")) return false;
+  const isRolledOut =
+    conditionOfDaemon(seen, pod, "Progressing")?.reason === "NewReplicaSetAvailable";
+  return !isRolledOut && seen.now - absentSince(seen, pod) < handoverMs;
+}
+
+/** Whether the operator has taken this mon out of the monmap, upon which the mon exits. */
+export function isMonLeaving({ ceph, cluster }: Observed, deployment: Deployment): boolean {
+  if (appOf(deployment) !== apps.mon || ceph.type !== "answered") return false;
+  const { quorum_names, monmap } = ceph.health.status;
+  const { labels, annotations } = deployment.metadata;
+  const id = labels?.["mon"] ?? "";
+  if (quorum_names.length < monmap.num_mons || quorum_names.includes(id)) return false;
+  const reasons = cluster?.status?.conditions?.map(({ reason }) => reason) ?? [];
+  // a successor that fails to start is not in the monmap either
+  const isRequested = annotations?.[replaceMonAnnotation] === monConfirmation(id);
+  return reasons.includes("RemovingMon") || (isRequested && reasons.includes("ReplacingMon"));
 }
 
 /** Whether a node has just become ready, while this Pod was waiting for it. */
@@ -87,6 +162,7 @@ export function drainedNodesOf(seen: Observed, pod: Pod): Stored<Node>[] {
     return isRefused && afterMs > -taintDelayMs && afterMs < maintenanceMsOf(seen);
   };
   return awaitedNodes(seen, pod)
+    .filter((node) => seen.now - absentSince(seen, pod, [node]) < maintenanceMsOf(seen))
     .filter((node) => isInMaintenance(seen, node) && !isBlocked(node))
     .filter((node) => hostnameFor(pod) !== undefined || hasEvicted(node));
 }

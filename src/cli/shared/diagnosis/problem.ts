@@ -1,6 +1,6 @@
 import { type Advice, advise, command } from "../../../daemons/diagnosis/advice.ts";
 import type { KubeObject } from "../../../kube/index.ts";
-import { type Finding, type Severity, type Subject, severities } from "../findings/finding.ts";
+import type { Finding, Subject } from "../findings/finding.ts";
 import type { Container } from "../logs/logs.ts";
 import type { Topic } from "./topics.ts";
 
@@ -42,20 +42,15 @@ export interface Problem extends Finding {
   readonly isOfTenant?: boolean;
   /** Set if its effects are a normal part of it, however severe they would be elsewhere. */
   readonly expectsEffects?: boolean;
-  /** Set for planned work. A fault beside it is a second failure, and none of its effects. */
-  readonly isPlanned?: boolean;
+  /** Set for planned work: what it says instead once it stops clients. */
+  readonly ifHarmful?: Pick<Problem, "detail" | "help">;
+  /** Set for the start of a daemon: what it is instead if the Pod keeps restarting. */
+  readonly ifRepeated?: Pick<Problem, "severity" | "claims">;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** It is an effect of an earlier problem that `explains` one of the topics that it `follows`. */
   readonly explains?: readonly Topic[];
   readonly follows?: readonly Topic[];
-}
-
-/** A cause with its effects. It is as severe as the worst of them. */
-export interface ProblemGroup {
-  readonly severity: Severity;
-  readonly cause: Problem;
-  readonly effects: readonly Problem[];
 }
 
 /**
@@ -69,40 +64,3 @@ export const helpToWait: Readonly<Advice> = advise(
   "wait; to follow it",
   command`jackdaw status --watch`,
 );
-
-const rankOf = ({ severity }: { readonly severity: Severity }) => severities.indexOf(severity);
-
-/**
- * Puts each problem under the first earlier one that explains it, and sorts the causes by harm.
- * Causes of equal harm keep their order.
- */
-export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
-  const groups: { severity: Severity; cause: Problem; effects: Problem[]; topics: Set<Topic> }[] =
-    [];
-  for (const problem of problems) {
-    const { follows = [], explains = [], isOfTenant = false } = problem;
-    const severity = isOfTenant && problem.severity === "outage" ? "fault" : problem.severity;
-    const isFailure = severity === "fault" && problem.isCheck !== true;
-    const group =
-      follows.length === 0
-        ? undefined
-        : groups
-            .filter((each) => !(isFailure && each.cause.isPlanned && each.severity === "progress"))
-            .find(({ topics }) => follows.some((topic) => topics.has(topic)));
-    if (group === undefined) {
-      groups.push({ severity, cause: problem, effects: [], topics: new Set(explains) });
-      continue;
-    }
-    group.effects.push(problem);
-    // a daemon that restarts raises checks that would otherwise be faults
-    const isExpected =
-      group.cause.expectsEffects === true ||
-      (problem.isCheck === true && severity === "fault" && group.severity === "progress");
-    if (!isOfTenant && !isExpected && rankOf(problem) < rankOf(group)) group.severity = severity;
-    for (const topic of explains) group.topics.add(topic);
-  }
-  const tenantsLast = ({ cause }: ProblemGroup) => Number(cause.isOfTenant === true);
-  return groups
-    .map(({ severity, cause, effects }) => ({ severity, cause, effects }))
-    .sort((a, b) => rankOf(a) - rankOf(b) || tenantsLast(a) - tenantsLast(b));
-}

@@ -127,7 +127,8 @@ export const catalog = {
     NodeInMaintenance: {
       meaning:
         "Evicted daemons wait for a cordoned node, which may be off. This is progress, or an outage if clients are stopped. It turns into the fault `DaemonDown` or `NodeNotReady` after `osdMaintenanceTimeout`, or if the node is lost before its daemons and volumes have left it.",
-      remedy: "Stop no other node, and uncordon this one when its maintenance is over.",
+      remedy:
+        "Stop no other node, and uncordon this one when its maintenance is over. In an outage, bring it back now.",
     },
     NodeUnwell: {
       meaning:
@@ -151,7 +152,7 @@ export const catalog = {
     },
     PodRestarting: {
       meaning:
-        "A Pod is ready, but has restarted 3 times, last within 30 minutes, or was OOMKilled within 3 days.",
+        "A Pod is ready, but has restarted 3 times, last within 30 minutes, or was OOMKilled within 3 days. This is a fault or an outage while Ceph waits for a daemon that keeps restarting.",
       remedy: "Correct what has ended it.",
     },
     PodFailing: {
@@ -280,7 +281,7 @@ export const catalog = {
     },
     PlacementGroupsInactive: {
       meaning:
-        "Placement groups do not serve, so their clients wait. If they find too few OSDs, the problem names the root, device class or failure domains that the pool's CRUSH rule lacks.",
+        "Placement groups do not serve, so their clients wait. If they find too few OSDs, the problem names the root, device class or failure domains that the pool's CRUSH rule lacks. It is a fault if no mgr reports on them while enough OSDs are down to stop some.",
       remedy: "Bring back the OSDs that are down, or add what the rule lacks.",
     },
     PlacementGroupsPeering: {

@@ -2,7 +2,7 @@
 
 import type { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { labelled, named } from "../../../../daemons/lookups.ts";
-import { boundTo } from "../../../../daemons/pod/pods.ts";
+import { boundTo, timeOf } from "../../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { type Deployment, type Node, Pod, type Stored } from "../../../../kube/index.ts";
@@ -10,6 +10,7 @@ import { type Look, read } from "../../cluster/look.ts";
 import { mostRead, skipsOf, withLastWords } from "../../logs/logs.ts";
 import { readSkip } from "../../logs/skipped-devices.ts";
 import { knowsDaemons } from "../absence.ts";
+import { patienceMs } from "../problem.ts";
 import { misfitOf } from "../problems/crush-misfits.ts";
 import { isWellUnderRook } from "../rook/status.ts";
 import { causeOn, type NodeCause, selectionOn } from "../rook/unused-nodes.ts";
@@ -66,6 +67,17 @@ function wantedBy({ spec: { storage } }: CephCluster): number {
   ].reduce((sum, each) => sum + each, 0);
 }
 
+/** Milliseconds within which the operator creates the Deployments for a prepare Pod's result. */
+const resultMs = 60_000;
+
+/** Whether a prepare Pod makes its first attempt in the usual time, or has only just completed. */
+function isPreparing({ status }: Pod, now: number): boolean {
+  const { state, restartCount } = status?.containerStatuses?.[0] ?? {};
+  if (status?.phase === "Succeeded")
+    return now - (timeOf(state?.terminated?.finishedAt) ?? 0) < resultMs;
+  return restartCount === 0 && now - (timeOf(state?.running?.startedAt) ?? 0) < patienceMs;
+}
+
 /**
  * Undefined if none is missing, or if the operator is at work or says why itself, as Jackdaw's does
  * of devices.
@@ -110,6 +122,8 @@ export async function observeMissingOsds(
     )) ?? [];
   if (!isSettled && (all.length === 0 || all.some(({ status }) => status?.phase !== "Succeeded")))
     return undefined;
+  // a cluster stays Ready while Jackdaw's operator prepares a disk that it has found by itself
+  if (!isRook && all.some((pod) => isPreparing(pod, look.clock.now()))) return undefined;
   // a node with OSDs also skips their disks
   const hostOf = ({ spec }: Pod) =>
     named(nodes, spec?.nodeName).map(hostnameOf)[0] ?? spec?.nodeName;

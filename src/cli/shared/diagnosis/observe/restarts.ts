@@ -30,6 +30,13 @@ export function hasJustStarted(pod: Pod, now: number, since = runningSince(pod))
   return !hasRestarted && now - (since ?? 0) < warmUpMs;
 }
 
+/** Whether a Pod of `observeRestarts` has ended several times, and lately. */
+export function keepsRestarting({ status }: Pod, now: number): boolean {
+  const { restartCount = 0, lastState } = status?.containerStatuses?.[0] ?? {};
+  const ended = timeOf(lastState?.terminated?.finishedAt) ?? 0;
+  return restartCount >= fewestRestarts && now - ended < recentMs;
+}
+
 /**
  * The ready Pods that keep restarting or were OOMKilled, each as it was just after its last end,
  * which is what the diagnosis understands.

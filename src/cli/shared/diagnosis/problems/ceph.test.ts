@@ -223,6 +223,31 @@ test("a rank in replay is progress at first, and then an outage of its claims", 
   ]);
 });
 
+test.each([
+  [40, "outage", "PodRestarting"],
+  [1, "progress", "RankNotActive"],
+])("a replay after %d OOM kills is the %s %s", async (restartCount, severity, code) => {
+  const { world, kube, look } = await statusScene();
+  const { mdss = [], filesystems } = world.ceph.state()?.fsMap ?? {};
+  for (const mds of mdss)
+    if (mds.state === "active") Object.assign(mds, { state: "replay", until: undefined });
+  Object.assign(filesystems?.get("myfs") ?? {}, { changedAt: world.clock.now() });
+  const finishedAt = new Date(world.clock.now() - 45_000).toISOString().replace(/\.\d+/, "");
+  const lastState = { terminated: { reason: "OOMKilled", exitCode: 137, finishedAt } };
+  for (const pod of await kube.list(Pod, { labels: { app: "rook-ceph-mds" } })) {
+    const containerStatuses = [{ ...pod.status?.containerStatuses?.[0], restartCount, lastState }];
+    await kube.mergePatch(
+      Pod,
+      pod.metadata,
+      { status: { containerStatuses } },
+      { subresource: "status" },
+    );
+  }
+  const claims = severity === "outage" ? ["shop/files"] : [];
+
+  expect((await look()).problems[0]).toMatchObject({ severity, code, claims });
+});
+
 test("a full OSD in a cluster with room is an imbalance, with the balancer and the numbers of PGs", async () => {
   const { world, look } = await statusScene();
   for (const osd of world.ceph.state()?.osds.values() ?? []) osd.used = osd.id === 3 ? 0.96 : 0.3;

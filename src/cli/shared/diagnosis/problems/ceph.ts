@@ -25,6 +25,7 @@ import {
   misplacedProblems,
   peeringProblems,
 } from "./placement-groups.ts";
+import { unlistedPgProblems } from "./unlisted-pgs.ts";
 
 /** What Ceph said to the operator, unless that is stale or Ceph was silent. */
 export function recordOf(
@@ -47,11 +48,13 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     const faults = faultsOf(seen);
     const stopped = faults.filter(({ stopsClients }) => stopsClients).map(topicOfFault);
     const copies = copiesProblems(status, around, namedBy(seen, around), seen.now);
+    const unlisted = unlistedPgProblems(ceph);
+    const inactivity = unlisted.length > 0 ? unlisted : peeringProblems(status, around);
     return unfoundFirst([
       ...lostInCeph(seen, around, status),
       ...unlistedProblems(seen, around, status),
       ...faults.map((fault) => faultProblem(seen, around, status, fault)),
-      ...(stopped.includes("inactive") ? [] : peeringProblems(status, around)),
+      ...(stopped.includes("inactive") ? [] : inactivity),
       ...copies.filter(
         ({ severity }) =>
           severity !== "progress" || !faults.some(({ code }) => code === "degraded"),

@@ -12,7 +12,7 @@ import { mayBeKilled } from "../../../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../../../daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../../../daemons/labels.ts";
 import { labelled, named, withHostname } from "../../../../daemons/lookups.ts";
-import { boundTo, hasEnded, isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
+import { boundTo, hasEnded, isReady } from "../../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../../daemons/pod/scale.ts";
 import { helpWithLeftNetwork, leftNetworks } from "../../../../hazards/left-settings.ts";
 import {
@@ -32,16 +32,19 @@ import { shutdownWords } from "../../../../reconcile/cluster/shutdown.ts";
 import { plural, sayAre, sayObjects } from "../../../../text.ts";
 import { operatorName } from "../../cluster/operator.ts";
 import { isRook, type OperatorState, ownFields } from "../../rules/operator.ts";
+import { keepsRestarting } from "../observe/restarts.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import {
+  awaitsPredecessor,
   awaitsScheduler,
   drainedNodesOf,
+  isMonLeaving,
   isOperatorStarting,
   isStartingSlowly,
-  scheduledAt,
+  startingSince,
 } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
-import { allDaemonTopics, daemonTopic, type Topic } from "../topics.ts";
+import { allDaemonTopics, daemonTopic, type Topic, topicOfObject } from "../topics.ts";
 import { fitsNoNode, sayAffinity, tiedVolumesOf } from "../volume-affinity.ts";
 import { bucketClaims, claimsOnNodes } from "./claims.ts";
 import { helpToRelabel, relabelledNode } from "./hostnames.ts";
@@ -62,7 +65,7 @@ export interface Away {
   /** The nodes in maintenance for which it waits. */
   readonly drainedNodes: readonly Stored<Node>[];
   /**
-   * Since when its Pod is not ready, in milliseconds since 1970; undefined if it has none, or if
+   * Since when it tries to start, in milliseconds since 1970; undefined if it has no Pod, or if
    * that is about to get its node.
    */
   readonly since: number | undefined;
@@ -85,6 +88,7 @@ function isGoing(seen: Observed, deployment: Deployment): boolean {
   const uuid = osdOfDeployment(deployment)?.uuid;
   return (
     scaledDown(deployment)?.by === "operator" ||
+    isMonLeaving(seen, deployment) ||
     // a migration has no annotation, and may ask the user to stop the OSD
     begunRemovals(seen.causes.jobs).some((begun) => begun.uuid === uuid) ||
     isRequested("replace") ||
@@ -124,7 +128,10 @@ export function daemonsAway(seen: Observed): Away[] {
       : withHostname(seen.nodes, boundTo(deployment) ?? "");
     const isReturning = pod !== undefined && awaitsScheduler(seen, pod);
     const shown = daemonTrouble(seen, deploymentName, type.fields);
-    const isOnItsWay = isReturning || (pod !== undefined && isStartingSlowly(seen, pod, shown));
+    const needsTime =
+      pod !== undefined &&
+      (isStartingSlowly(seen, pod, shown) || awaitsPredecessor(seen, pod, shown));
+    const isOnItsWay = isReturning || needsTime;
     const found = isOnItsWay ? undefined : shown;
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
     const hasStarted =
@@ -133,8 +140,7 @@ export function daemonsAway(seen: Observed): Away[] {
       ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
-    const since =
-      pod && !isReturning ? Math.max(unreadySince(pod, seen.now), scheduledAt(pod)) : undefined;
+    const since = pod && !isReturning ? startingSince(seen, pod, node) : undefined;
     const drainedNodes = pod === undefined ? [] : drainedNodesOf(seen, pod);
     return { name, type, deployment, node, pod, trouble, drainedNodes, since, needsCeph };
   };
@@ -270,7 +276,7 @@ function withNode(seen: Observed, daemon: Away, trouble: Trouble): Trouble {
   const hostname = boundTo(deployment);
   if (hostname === undefined) return withVolume(seen, daemon, trouble);
   if (node !== undefined) {
-    const text = `${hostname} is cordoned, as for a drain; when its maintenance is over`;
+    const text = `${hostname} is cordoned, as for a drain; to let its daemons run again`;
     return node.spec?.unschedulable
       ? {
           ...trouble,
@@ -411,6 +417,9 @@ export function restartProblems(seen: Observed): Problem[] {
   return groupTroubles(troubled, (group) => ({
     severity: "warning",
     code: "PodRestarting",
+    explains: group.flatMap(({ pod }) =>
+      keepsRestarting(pod, seen.now) ? topicOfObject(pod) : [],
+    ),
     evidence: group.slice(0, 3).map(({ name, last }) => `${name} has restarted ${last}`),
   }));
 }

@@ -50,7 +50,7 @@ test("an evicted OSD that uses up the budget has the drain as its effect, and a 
     "kubectl uncordon node2",
     "jackdaw tools ceph osd ok-to-stop 2 3",
   ]);
-  expect(remediesOf(status)).toContain("when its maintenance is over");
+  expect(remediesOf(status)).toContain("to let its daemons run again");
 
   // in stretch mode, that command also allows a stop that stalls all clients
   const pools = world.ceph.state()?.pools ?? [];

@@ -3,9 +3,9 @@
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { nodeTrouble } from "../../../../daemons/diagnosis/node-trouble.ts";
 import { timeOfDay } from "../../../../daemons/pod/pods.ts";
-import { plural, sayAre } from "../../../../text.ts";
+import { plural, sayAre, sayObjects } from "../../../../text.ts";
 import type { Observed } from "../observe.ts";
-import { maintenanceMsOf } from "../planned-work.ts";
+import { absentSince, maintenanceMsOf } from "../planned-work.ts";
 import type { Problem } from "../problem.ts";
 import type { Topic } from "../topics.ts";
 import { type Away, harmOf, typesOf } from "./daemons.ts";
@@ -16,9 +16,15 @@ export function maintenanceProblems(seen: Observed, daemons: readonly Away[]): P
   const nodes = [...new Set(daemons.flatMap(({ drainedNodes }) => drainedNodes))];
   const names = nodes.map(({ metadata }) => metadata.name);
   const off = nodes.flatMap((node) => (nodeTrouble(node) === undefined ? [] : node.metadata.name));
-  const since = Math.min(...daemons.map((daemon) => daemon.since ?? seen.now));
+  const since = Math.min(
+    ...daemons.map(({ pod, drainedNodes }) =>
+      pod ? absentSince(seen, pod, drainedNodes) : seen.now,
+    ),
+  );
   const limit = `this counts as planned until ${timeOfDay(since + maintenanceMsOf(seen))} (osdMaintenanceTimeout)`;
   const { severity, claims } = harmOf(seen, daemons);
+  const uncordon = names.map((name) => command`kubectl uncordon ${name}`);
+  const boot = off.length === 0 ? "" : `bring ${sayObjects(off)} back up, and `;
   return [
     {
       severity: severity === "outage" ? severity : "progress",
@@ -26,15 +32,14 @@ export function maintenanceProblems(seen: Observed, daemons: readonly Away[]): P
       summary: `${plural(names.length, "Node")} ${sayAre(names)} cordoned for maintenance`,
       detail: off.length === 0 ? limit : `${sayAre(off)} not ready, as during a reboot; ${limit}`,
       since,
-      help: [
-        advise(
-          "stop no other node; when the maintenance is over",
-          ...names.map((name) => command`kubectl uncordon ${name}`),
-        ),
-      ],
+      help: [advise("stop no other node; when the maintenance is over", ...uncordon)],
       effects: [`${sayAre(daemons.map(({ name }) => name))} down`],
       claims,
-      isPlanned: true,
+      ifHarmful: {
+        detail:
+          "clients need the evicted daemons: a pool serves only with min_size copies, the mons with a majority, and an object store with an RGW",
+        help: [advise(`${boot}end the maintenance now`, ...uncordon)],
+      },
       explains: [...typesOf(daemons), ...names.map((name): Topic => `node ${name}`)],
       follows: ["recovery"],
     },

@@ -19,7 +19,7 @@ import { offer, unsetFlags } from "../health-checks/row.ts";
 import { isMissed } from "../observe/ask-ceph.ts";
 import { isUnready, type Observed } from "../observe.ts";
 import { helpToWait, type Problem } from "../problem.ts";
-import { daemonTopic } from "../topics.ts";
+import { daemonTopic, type Topic, topicOfObject } from "../topics.ts";
 import { faultsOf, osdWithId } from "./ceph-faults.ts";
 import { claimsOfFilesystems } from "./claims.ts";
 
@@ -27,7 +27,7 @@ import { claimsOfFilesystems } from "./claims.ts";
  * Milliseconds after which a daemon that Ceph misses is not just starting, or on a node whose loss
  * Kubernetes has yet to notice.
  */
-const lostMs = 300_000;
+export const lostMs = 300_000;
 /** Milliseconds within which a mon that has started joins the quorum. */
 const monStartMs = 120_000;
 /** Milliseconds within which Kubernetes notices a lost node; its default is 50 s. */
@@ -101,6 +101,12 @@ function keptDown(seen: Observed, around: Surroundings): Problem[] {
   ];
 }
 
+/** The topic of a daemon's Pod, if that has restarted. */
+function restartsOf({ restarting }: Observed, { type, id }: Mentioned): Topic[] {
+  const pods = labelled(restarting, "ceph_daemon_id", id);
+  return labelled(pods, "ceph_daemon_type", type).map(topicOfObject);
+}
+
 /** A rank whose MDS is not active. The checks report one without an MDS. */
 function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Problem[] {
   const [mds] = takingOver(map);
@@ -108,6 +114,7 @@ function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Proble
   const daemon = { type: "mds", id: mds.name };
   const since = parseStamp(map.modified);
   const isStuck = seen.now - (since ?? 0) >= takeoverMs;
+  const claims = claimsOfFilesystems(seen, [map.fs_name]);
   const named = {
     ...namedBy(seen, around),
     daemon: nameOf(daemon),
@@ -121,9 +128,10 @@ function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Proble
       evidence: formatPlaces(around, [daemon]),
       since,
       help: isStuck ? helpOf(helpRank(named)) : [helpToWait],
-      claims: isStuck ? claimsOfFilesystems(seen, [map.fs_name]) : [],
+      claims: isStuck ? claims : [],
+      ifRepeated: { severity: "outage", claims },
       explains: ["mds"],
-      follows: ["mds"],
+      follows: ["mds", ...restartsOf(seen, daemon)],
     },
   ];
 }
@@ -247,9 +255,7 @@ export function lostInCeph(
     "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost. Then read a log",
     command`kubectl logs ${pods[0]?.metadata.name}`,
   );
-  const help = lasts
-    ? (ofFamily ?? ofPath)
-    : advise(`${reason}; to follow it`, command`jackdaw status --watch`);
+  const help = lasts ? (ofFamily ?? ofPath) : { ...helpToWait, text: `${reason}; to follow it` };
   return [
     {
       severity: lasts ? "fault" : "progress",
@@ -259,7 +265,8 @@ export function lostInCeph(
       evidence: formatPlaces(around, daemons),
       help: [help],
       explains: types,
-      follows: types,
+      follows: lasts ? types : [...types, ...daemons.flatMap((each) => restartsOf(seen, each))],
+      ifRepeated: { severity: "fault" },
     },
   ];
 }

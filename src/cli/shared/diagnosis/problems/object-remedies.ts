@@ -30,6 +30,7 @@ import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, unseen } from "../rook/status.ts";
 import { certificateOf } from "./certificates.ts";
+import { lostMs } from "./missed-daemons.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
 import { countPgs } from "./placement-groups.ts";
@@ -187,6 +188,9 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
  */
 const idleMs = 120_000;
 
+/** An OSD answers its probe before it is up, which takes minutes on a slow disk. */
+const idleLimitOf = (reason: string) => (/OSDs$|NodeDrained/.test(reason) ? lostMs : idleMs);
+
 /**
  * Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and
  * the wiping of a disk may take hours.
@@ -236,6 +240,9 @@ function stallOf(
   const changed = Math.max(
     began ?? now,
     ...(hasDaemons ? seen.pods.map(scheduledAt) : []),
+    ...(object === cluster
+      ? causes.jobs.flatMap((job) => timeOf(job.metadata.creationTimestamp) ?? [])
+      : []),
     // a new operator, as after the move from Rook, has yet to see objects of any age
     ...(reason === unseen.reason ? operatorStarts : []),
     ...conditions.flatMap(({ lastUpdateTime }) => timeOf(lastUpdateTime) ?? []),
@@ -245,7 +252,7 @@ function stallOf(
     /^(Starting|Updating|NodeDrained)/.test(reason) &&
     causes.jobs.length === 0 &&
     !deployments.some(isUnready);
-  const limitMs = isIdle ? idleMs : patienceMs;
+  const limitMs = isIdle ? idleLimitOf(reason) : patienceMs;
   return now - changed > limitMs
     ? `it has shown no progress for ${limitMs / 60_000} minutes, so waiting is unlikely to help`
     : undefined;

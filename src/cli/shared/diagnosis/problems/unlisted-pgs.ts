@@ -1,0 +1,57 @@
+// Whether clients wait, while no mgr lists the PGs. The lack of that list is no good news.
+
+import { poolsAtRiskWithout } from "../../../../capacity/node-loss.ts";
+import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
+import type { CephAnswer } from "../observe/ask-ceph.ts";
+import type { Problem } from "../problem.ts";
+
+type Answer = Extract<CephAnswer, { type: "answered" }>;
+
+/** How many PGs Ceph itself calls stuck, which it does after a minute. */
+function countStuck({ health: { status } }: Answer): number {
+  if (!status.mgrmap.available || !("PG_AVAILABILITY" in status.health.checks)) return 0;
+  const all = status.pgmap.pgs_by_state;
+  // a new mgr raises that check for the PGs of which it has yet to hear
+  const hasUnknown = all.some(({ state_name }) => state_name === "unknown");
+  return all
+    .filter(({ state_name }) => !state_name.includes("creating"))
+    .filter(
+      ({ state_name }) =>
+        /peered|down|incomplete|stale/.test(state_name) ||
+        (!hasUnknown && /peering|activating/.test(state_name)),
+    )
+    .reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Whether so many OSDs are down that a PG may have fewer copies than `min_size`. */
+function mayLackCopies({ health, crush, checks: { osdMap } }: Answer): boolean {
+  const { num_osds, num_up_osds } = health.status.osdmap;
+  if (crush === undefined || osdMap === undefined) return num_osds - num_up_osds > 1;
+  const down = osdMap.osds.filter(({ up, up_from }) => up === 0 && up_from > 0);
+  const ids = new Set(down.map(({ osd }) => osd));
+  return poolsAtRiskWithout({ crush, osdMap }, ids).length > 0;
+}
+
+/** An outage if Ceph's summary shows one, and a fault if the mons' maps allow one. */
+export function unlistedPgProblems(ceph: Answer): Problem[] {
+  const { status, isUnknown } = ceph.health;
+  if (status.mgrmap.available && !isUnknown) return [];
+  const common = {
+    code: "PlacementGroupsInactive",
+    help: [
+      advise("bring back the OSDs that are down", command`ceph osd tree down`),
+      advise("for details", command`ceph health detail`),
+    ],
+    explains: ["inactive"],
+    follows: ["osd", "placement"],
+  } as const;
+  const stuck = countStuck(ceph);
+  if (stuck > 0) {
+    const summary = `${stuck} of ${status.pgmap.num_pgs} placement groups are inactive, so their clients cannot read or write`;
+    return [{ ...common, severity: "outage", summary }];
+  }
+  if (!mayLackCopies(ceph)) return [];
+  const summary =
+    "Ceph cannot say whether clients can write: no mgr reports on the placement groups, and enough OSDs are down to stop some";
+  return [{ ...common, severity: "fault", summary }];
+}

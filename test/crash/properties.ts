@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import * as fc from "fast-check";
 import { clusterProperty } from "./properties/cluster.ts";
 import { kindProperties } from "./properties/kinds.ts";
-import { monthsProperty } from "./properties/months.ts";
+import { livesThrough, months } from "./properties/months.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -13,6 +13,10 @@ const { values, positionals } = parseArgs({
   },
 });
 const seed = Number(values.seed ?? Date.now() % 2 ** 31);
+let judged = 0;
+const monthsProperty = fc.asyncProperty(months, async (run) => {
+  judged += await livesThrough(run);
+});
 const all = new Map<string, fc.IAsyncProperty<unknown>>([
   ["cluster", clusterProperty],
   ...kindProperties,
@@ -50,5 +54,6 @@ for (const [name, property] of all) {
     `again: make properties ARGS="${name} --seed ${seed} --path ${result.counterexamplePath ?? ""}"\n`,
   );
 }
+if (judged > 0) process.stdout.write(`jackdaw status was judged in ${judged} states\n`);
 process.stdout.write(`seed ${seed}\n${passed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 ? 0 : 1;

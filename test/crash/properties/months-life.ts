@@ -62,6 +62,7 @@ export class Life {
   /** What happened, for the report of a failure. */
   readonly diary: string[] = [];
   watcher: Watcher | undefined;
+  afterStep: (() => Promise<void>) | undefined;
   readonly site: Site;
   readonly hardware: Hardware;
   world: TestWorld;
@@ -162,6 +163,7 @@ export class Life {
       else await this.#step(until);
       await this.#lookAtCeph();
       this.watcher?.check(isSkipped ? 0 : this.now - before);
+      await this.afterStep?.();
     }
   }
 
@@ -187,6 +189,7 @@ export class Life {
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
       return;
     const result = await world.reconcile(clusterKey);
+    if (this.site.hasGateways) await world.reconcileOthers();
     const asked = result.requeueAfterMs ?? minute;
     this.#pass = {
       version: String(world.sim.store.version()),

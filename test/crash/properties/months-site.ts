@@ -1,8 +1,10 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
 import { Node } from "../../../src/kube/kinds.ts";
 import { newNode, runningNodeStatus, typedStore } from "../../../src/simkube/index.ts";
 import { claimTemplate, patchSpec } from "../../support/osd-world.ts";
+import { objectOf, storeSpec } from "../../support/store-objects.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../support/test-world.ts";
 
 /** A cluster with budgets and at least three failure domains. */
@@ -14,6 +16,10 @@ export interface Site {
   readonly mgrs: number;
   /** It began on one node, with one copy. */
   readonly hasGrown?: true;
+  /** The user has overlooked the pool `.mgr` in that growth, so no drain and no update can end. */
+  readonly keepsOneCopy?: true;
+  /** It has an object store with an RGW on each node. */
+  readonly hasGateways?: true;
 }
 
 export const sites: readonly Site[] = [
@@ -72,7 +78,8 @@ export function readySite(site: Site): Promise<TestWorldState> {
   return state;
 }
 
-async function build({ nodes, osdsEach, on, mgrs, hasGrown }: Site): Promise<TestWorldState> {
+async function build(site: Site): Promise<TestWorldState> {
+  const { nodes, osdsEach, on, mgrs, hasGrown } = site;
   const names = Array.from({ length: nodes }, (_, n) => `node${n + 1}`);
   const spec: CephClusterSpec = {
     mon: { count: 3 },
@@ -99,6 +106,11 @@ async function build({ nodes, osdsEach, on, mgrs, hasGrown }: Site): Promise<Tes
       );
     await patchSpec(world, { storage: setsOf(zones.map(() => osdsEach)) });
     await spreadMgrPool(world, "zone");
+  }
+  if (hasGrown && !site.keepsOneCopy) await spreadMgrPool(world, "host");
+  if (site.hasGateways) {
+    const store = { ...storeSpec(3), gateway: { port: 80, instances: nodes } };
+    await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", store));
   }
   await world.settle();
   return world.save();
@@ -133,7 +145,6 @@ async function growFromOneNode(
     mgr: { ...spec.mgr, allowMultiplePerNode: false },
     cephConfig: withCopies("3"),
   });
-  await spreadMgrPool(world, "host");
   return world;
 }
 

@@ -20,6 +20,7 @@ import {
   power,
 } from "./months-deeds.ts";
 import { fenceErrands } from "./months-fences.ts";
+import { Judge, type Nature, type Turn, turns } from "./months-judge.ts";
 import {
   day,
   diskError,
@@ -35,7 +36,7 @@ import { shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
 
 /** Something that happens to a cluster. */
-interface Deed extends Choice {
+export interface Deed extends Choice {
   readonly type: keyof typeof errands;
   /** The time until the next deed. */
   readonly thenMs: number;
@@ -106,6 +107,24 @@ const errands = {
         forMs: Math.min(deed.forMs, 15 * minute),
       });
   },
+  /** The user cordons two nodes, and deletes the Pods of their OSDs, which no budget prevents. */
+  *drainByForce(life: Life, { which, forMs }: Deed): Errand {
+    const names = [nodeOf(life, which), nodeOf(life, which + 1)];
+    if (life.isShutDown || !names.every((name) => isFree(life, name))) return;
+    life.note(`${names.join(" and ")} are drained by force`);
+    life.failedAt = life.now;
+    for (const name of names) cordon(life.user, name, true);
+    for (const pod of life.pods("osd"))
+      if (names.includes(pod.spec?.nodeName ?? "")) life.user.remove(Pod, pod);
+    yield forMs;
+    for (const name of names) if (name !== life.leaving) cordon(life.user, name, false);
+  },
+  *pendingPodsAreDeleted(life: Life): Errand {
+    life.note("the Pods without a node are deleted");
+    for (const pod of ["mon", "mgr", "osd"].flatMap((type) => life.pods(type)))
+      if (pod.spec?.nodeName === undefined) life.user.remove(Pod, pod);
+    yield 0;
+  },
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
   ...fenceErrands,
   ...shapeErrands,
@@ -164,13 +183,39 @@ const errands = {
   },
 };
 
-/** Lives through the deeds, and then in peace until all is whole again. */
-async function livesThrough(site: Site, hardware: Hardware, deeds: readonly Deed[]): Promise<void> {
+function natureOf({ type }: Deed): Nature {
+  // nothing tells the command that the disks of a deleted Node will return
+  if (type === "renameNode") return "other";
+  const isUpkeep = ["maintenance", "rollingReboot", "newDisk", "update"].includes(type);
+  if (isUpkeep || type in shapeErrands) return "work";
+  const isFault = ["nodeFails", "applicationsNodeFails", "diskDies", "mgrFails"].includes(type);
+  return isFault ? "fault" : "other";
+}
+
+/** All that decides the course of a run. */
+export interface Run {
+  readonly site: Site;
+  readonly hardware: Hardware;
+  readonly deeds: readonly Deed[];
+  readonly turns: readonly Turn[];
+}
+
+/**
+ * Lives through the deeds, and then in peace until all is whole again. Gives the number of states
+ * in which `jackdaw status` was judged.
+ *
+ * @throws Error if the operator fails its users, or the command gives wrong answers
+ */
+export async function livesThrough(run: Run): Promise<number> {
+  const { site, hardware, deeds } = run;
   const life = await Life.begin(site, hardware);
   life.watcher = watchNeeds(life);
+  const judge = new Judge(life, run.turns);
+  life.afterStep = () => judge.takeTurn();
   try {
     await life.live(minute);
     for (const deed of deeds) {
+      judge.expect(natureOf(deed));
       life.start(errands[deed.type](life, deed));
       await life.live(deed.thenMs);
     }
@@ -190,6 +235,9 @@ async function livesThrough(site: Site, hardware: Hardware, deeds: readonly Deed
   } finally {
     life.world.sim.stop();
   }
+  const wrong = [...judge.objections].map(([kind, scene]) => `jackdaw status: ${kind}\n${scene}`);
+  if (wrong.length > 0) throw new Error(wrong.join("\n\n"));
+  return judge.states;
 }
 
 /** As the status asks for the claim of an OSD that was purged. */
@@ -220,9 +268,9 @@ const deed: fc.Arbitrary<Deed> = fc.record({
 });
 
 /** Months of ordinary maintenance, failures and changes of shape on slow hardware. */
-export const monthsProperty = fc.asyncProperty(
-  fc.constantFrom(...sites),
+export const months: fc.Arbitrary<Run> = fc.record({
+  site: fc.constantFrom(...sites),
   hardware,
-  fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }),
-  livesThrough,
-);
+  deeds: fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }),
+  turns,
+});

@@ -1,0 +1,217 @@
+// Runs `jackdaw status` at random moments of the months, and holds its answer against the truth.
+
+import * as fc from "fast-check";
+import type { CephConnector } from "../../../src/ceph/ceph.ts";
+import { CephError } from "../../../src/ceph/ceph-error.ts";
+import { decide, type Status } from "../../../src/cli/shared/diagnosis/decide.ts";
+import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
+import { hasQuorum } from "../../../src/simceph/state/observe.ts";
+import { type Life, minute, second } from "./months-life.ts";
+import { lacksOf } from "./months-needs.ts";
+import { namespace } from "./months-site.ts";
+import {
+  brokenParts,
+  canWrite,
+  copiesData,
+  holdsVolume,
+  indispensableNodes,
+  missedNodes,
+  movesData,
+  stageOf,
+} from "./months-truth.ts";
+
+/** What the judge does after a step: nothing, a look, or a look in which a question times out. */
+export type Turn = "rests" | "looks" | { readonly unanswered: string };
+
+const questions = ["status", "pg ", "osd dump", "health", "osd crush dump", "mgr ", "osd df"];
+
+/** Turns that the judge repeats throughout a run. */
+export const turns: fc.Arbitrary<Turn[]> = fc.noShrink(
+  fc.array(
+    fc.oneof(
+      { weight: 4, arbitrary: fc.constant("rests" as const) },
+      { weight: 2, arbitrary: fc.constant("looks" as const) },
+      { weight: 1, arbitrary: fc.record({ unanswered: fc.constantFrom(...questions) }) },
+    ),
+    { minLength: 41, maxLength: 41 },
+  ),
+);
+
+/** Whether a deed is work as the manual describes it, a single fault, or anything else. */
+export type Nature = "work" | "fault" | "other";
+
+/** One answer of the command, with what the judge knows at that moment. */
+interface Case {
+  readonly life: Life;
+  readonly status: Status;
+  /** The beginning of the questions that have timed out. */
+  readonly unanswered: string | undefined;
+  /** What has happened since the cluster was last whole and at rest. */
+  readonly deeds: readonly Nature[];
+  /** For how many milliseconds one of `lastingFacts` has been true; -1 if it is not. */
+  readonly ageOf: (fact: string) => number;
+}
+
+const clientsWait = "clients wait";
+const cephReports = "Ceph reports on its PGs";
+const dataRests = "no data moves";
+const dataIsCopied = "data is being copied";
+const cordonsOf = (life: Life) =>
+  life.nodes
+    .filter((name) => life.node(name).spec?.unschedulable)
+    .map((name) => `cordon of ${name}`);
+const lastingFacts = (life: Life) => [
+  stageOf(life),
+  ...brokenParts(life),
+  ...cordonsOf(life),
+  ...(movesData(life) ? [] : [dataRests]),
+  ...(copiesData(life) ? [dataIsCopied] : []),
+  ...(canWrite(life) ? [] : [clientsWait]),
+  ...(hasQuorum(life.ceph) && life.ceph.mgrs.length > 0 ? [cephReports] : []),
+];
+
+/** The default of `osdMaintenanceTimeout`. The manual gives no other work more time. */
+const maintenanceMs = 30 * minute;
+const longestWorkMs = maintenanceMs + minute;
+
+const asksForHelp = ({ state }: Status) => state === "fault" || state === "outage";
+
+const admitsBlindness = ({ problems }: Status) =>
+  /Ceph does not answer|Ceph cannot say/.test(JSON.stringify(problems));
+
+function outageIsTold({ life, status, ageOf }: Case): string | undefined {
+  // the mgr hears of a change late
+  if (ageOf(clientsWait) <= minute + life.hardware.reportMs) return undefined;
+  // mons and a mgr that have just returned repeat the last report from before their absence
+  if (ageOf(cephReports) >= 0 && ageOf(cephReports) <= 30 * second) return undefined;
+  // the user has stopped the clients
+  if (life.isShutDown && asksForHelp(status)) return undefined;
+  const isTold = status.state === "outage" || (asksForHelp(status) && admitsBlindness(status));
+  if (!isTold) return "clients cannot write, but it reports no outage";
+  const { detail = "", remedy = [] } = status.problems[0] ?? {};
+  const words = [detail, ...remedy.map(({ text }) => text)].join("\n");
+  const isPatient = /^wait\b|to follow it|maintenance is over|counts as planned/m.test(words);
+  return isPatient ? "clients cannot write, but it advises patience" : undefined;
+}
+
+function healthSurvivesANode({ life, status }: Case): string | undefined {
+  if (status.state !== "healthy" || indispensableNodes(life).length === 0) return undefined;
+  return "it says healthy, but the loss of one node would stop clients";
+}
+
+function progressEnds({ life, status, ageOf }: Case): string | undefined {
+  if (status.state !== "progress") return undefined;
+  if (missedNodes(life).some((name) => ageOf(name) > longestWorkMs))
+    return "it says progress, but a node has been off for too long";
+  const standsStill = !movesData(life) && ageOf(stageOf(life)) > longestWorkMs;
+  return standsStill ? "it says progress, but nothing gets on" : undefined;
+}
+
+function workNeedsNoHelp({ life, status, deeds, unanswered, ageOf }: Case): string | undefined {
+  if (!asksForHelp(status) || deeds.some((nature) => nature !== "work")) return undefined;
+  // a Ceph that does not answer is a fault of its own
+  if (unanswered !== undefined && admitsBlindness(status)) return undefined;
+  // without the OSD map, nothing shows how new a trouble is, and the command rather warns
+  if (unanswered === "osd dump") return undefined;
+  // Ceph does not say when it last moved data. So long work looks stalled while all PGs wait for
+  // their turn, and from the end of a move until the operator's next step.
+  const isBetweenMoves =
+    ageOf(dataRests) < minute && ageOf(dataIsCopied) < 3 * life.hardware.reportMs;
+  if (isBetweenMoves && status.problems[0]?.detail?.includes("has shown no progress"))
+    return undefined;
+  return "it asks for help during work without a fault";
+}
+
+function faultIsNamed({ life, status, deeds, unanswered, ageOf }: Case): string | undefined {
+  const [part] = brokenParts(life);
+  // Kubernetes needs most of a minute to miss a node
+  if (deeds.join() !== "fault" || part === undefined || ageOf(part) <= minute) return undefined;
+  if (unanswered !== undefined && admitsBlindness(status)) return undefined;
+  const { summary, detail, evidence = [] } = status.problems[0] ?? {};
+  const words = [summary, detail, ...evidence].join(" ").split(/[^\w.]|\.(?!\d)/);
+  const isNamed = words.includes(part) || words.includes(`${part}s`);
+  return isNamed ? undefined : "its first problem does not name what is broken";
+}
+
+const rules = [outageIsTold, healthSurvivesANode, progressEnds, workNeedsNoHelp, faultIsNamed];
+
+/** A Ceph in which the questions with this beginning time out. */
+function deafTo(connector: CephConnector, unanswered: string): CephConnector {
+  return {
+    ...connector,
+    connect: (identity) => {
+      const ceph = connector.connect(identity);
+      return {
+        close: () => ceph.close(),
+        command: (command, options) =>
+          command.prefix.startsWith(unanswered)
+            ? Promise.reject(new CephError("timedOut", command.prefix, "no answer within 4 s"))
+            : ceph.command(command, options),
+      };
+    },
+  };
+}
+
+/** Judges one life. It collects its objections, so that a run shows all of them. */
+export class Judge {
+  /** How many answers it has judged. */
+  states = 0;
+  /** The first example of each kind of wrong answer. */
+  readonly objections = new Map<string, string>();
+  readonly #life: Life;
+  readonly #turns: readonly Turn[];
+  #steps = 0;
+  #deeds: Nature[] = [];
+  #since = new Map<string, number>();
+
+  constructor(life: Life, ownTurns: readonly Turn[]) {
+    this.#life = life;
+    this.#turns = ownTurns;
+  }
+
+  /** Call this before a deed begins. */
+  expect(nature: Nature): void {
+    const life = this.#life;
+    const isCalm = life.now - (this.#since.get(stageOf(life)) ?? life.now) > 15 * minute;
+    if (isCalm && life.errandCount === 0 && lacksOf(life).length === 0) this.#deeds = [];
+    this.#deeds.push(nature);
+  }
+
+  /** Call this after each step of the life. */
+  async takeTurn(): Promise<void> {
+    const life = this.#life;
+    const sinceOf = (fact: string) => this.#since.get(fact) ?? life.now;
+    this.#since = new Map(lastingFacts(life).map((fact) => [fact, sinceOf(fact)]));
+    const isOverdue = cordonsOf(life).some(
+      (fact) => life.now - sinceOf(fact) > maintenanceMs - minute,
+    );
+    // the manual allows neither in a maintenance
+    if (isOverdue || holdsVolume(life))
+      this.#deeds = this.#deeds.map((nature) => (nature === "work" ? "other" : nature));
+    const turn = this.#turns[this.#steps % this.#turns.length] ?? "rests";
+    this.#steps += 1;
+    if (turn === "rests") return;
+    const unanswered = turn === "looks" ? undefined : turn.unanswered;
+    const { kube, ceph, clock } = life.world;
+    const connector = unanswered === undefined ? ceph : deafTo(ceph, unanswered);
+    const status = decide(await observe({ kube, connector, clock, namespace }));
+    this.states += 1;
+    const ageOf = (fact: string) => (this.#since.has(fact) ? life.now - sinceOf(fact) : -1);
+    const given = { life, status, unanswered, deeds: this.#deeds, ageOf };
+    for (const objection of rules.flatMap((rule) => rule(given) ?? [])) {
+      const kind = `${objection} (${status.state} ${status.problems[0]?.code ?? "without problems"})`;
+      if (!this.objections.has(kind)) this.objections.set(kind, describe(given));
+    }
+  }
+}
+
+function describe({ life, status, unanswered, deeds }: Case): string {
+  const problems = status.problems.map(({ severity, summary, detail, effects, remedy }) =>
+    [severity, summary, detail, ...effects, remedy[0]?.text].filter(Boolean).join(" | "),
+  );
+  return [
+    ...life.diary.slice(-6),
+    `${status.time}, after ${deeds.join(", ")}; unanswered: ${unanswered ?? "nothing"}`,
+    ...problems,
+  ].join("\n");
+}

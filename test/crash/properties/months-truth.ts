@@ -1,0 +1,82 @@
+// What is true in the simulation, for the judge of `jackdaw status`. It uses no code of the
+// diagnosis, the hazards or `src/capacity`, so that it cannot share their mistakes.
+
+import { Deployment, Job, Node } from "../../../src/kube/kinds.ts";
+import { hasQuorum } from "../../../src/simceph/state/observe.ts";
+import { pgStates, poolsThatNeed } from "../../../src/simceph/state/placement-groups.ts";
+import { hasPower } from "../../../src/simkube/controllers/nodes.ts";
+import type { Life } from "./months-life.ts";
+import { namespace } from "./months-site.ts";
+
+const pgStatesOf = ({ ceph }: Life) => pgStates(ceph).map(({ state_name }) => state_name);
+
+/** Whether the clients of every pool can write. */
+export const canWrite = (life: Life): boolean =>
+  hasQuorum(life.ceph) && pgStatesOf(life).every((state) => state.startsWith("active"));
+
+export const movesData = (life: Life): boolean =>
+  pgStatesOf(life).some((state) => /recover|backfill/.test(state));
+
+/** Whether Ceph copies data now, and not only has PGs that wait for their turn. */
+export const copiesData = (life: Life): boolean =>
+  pgStatesOf(life).some((state) => /recovering|backfilling/.test(state));
+
+/** Whether a node is off with an application's volume, which no other node can then mount. */
+export const holdsVolume = ({ user }: Life): boolean =>
+  user
+    .list(Node)
+    .some((node) => !hasPower(node) && (node.status?.volumesAttached ?? []).length > 0);
+
+/** The nodes whose loss would stop a pool or the quorum; none with OSDs on fewer than three. */
+export function indispensableNodes(life: Life): string[] {
+  const { ceph } = life;
+  const idsOn = (node: string, type: string) =>
+    life
+      .pods(type)
+      .filter(({ spec }) => spec?.nodeName === node)
+      .flatMap(({ metadata }) => metadata.labels?.["ceph_daemon_id"] ?? []);
+  if (life.nodes.filter((node) => idsOn(node, "osd").length > 0).length < 3) return [];
+  return life.nodes.filter((node) => {
+    const voters = ceph.quorum.filter((id) => !idsOn(node, "mon").includes(id));
+    const stopped = poolsThatNeed(ceph, idsOn(node, "osd").map(Number));
+    return voters.length * 2 <= ceph.mons.length || stopped.length > 0;
+  });
+}
+
+/** The nodes that are off or cut off, and to which a daemon is bound. */
+export function missedNodes(life: Life): string[] {
+  const homes = life.user
+    .list(Deployment, namespace)
+    .filter(({ spec }) => spec?.replicas !== 0)
+    .map(({ spec }) => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"]);
+  return life.nodes.filter((name) => homes.includes(name) && !hasPower(life.node(name)));
+}
+
+/** The names of the nodes and daemons that are broken now. */
+export function brokenParts(life: Life): string[] {
+  const dead = [...life.ceph.osds.values()].filter(({ uuid }) => life.deadDisks.has(uuid));
+  return [
+    ...missedNodes(life),
+    ...dead.map(({ id }) => `osd.${id}`),
+    ...(life.now < life.mgrsStartAt ? ["mgr"] : []),
+  ];
+}
+
+/** A text that changes whenever work gets on. A new Pod alone does not change it. */
+export function stageOf(life: Life): string {
+  const { ceph, user, cluster } = life;
+  return JSON.stringify([
+    cluster.metadata.generation,
+    life.mgrsStartAt,
+    life.failedAt,
+    user.list(Job, namespace).map(({ metadata }) => metadata.uid),
+    ceph.quorum,
+    ceph.mgrs.map(({ name }) => name),
+    [...ceph.osds.values()].map((osd) => [osd.up, osd.in]),
+    pgStatesOf(life),
+    user.list(Node).map((node) => [hasPower(node), node.spec?.unschedulable]),
+    user
+      .list(Deployment, namespace)
+      .map(({ metadata }) => [metadata.generation, metadata.annotations]),
+  ]);
+}

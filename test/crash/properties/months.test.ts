@@ -1,0 +1,53 @@
+import { expect, test } from "@jest/globals";
+import { type Deed, livesThrough, type Run } from "./months.ts";
+import { type Hardware, hour, minute, second } from "./months-life.ts";
+import type { Site } from "./months-site.ts";
+
+const site: Site = { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 };
+
+const hardware: Hardware = {
+  recoveryMs: 30 * second,
+  backfillMs: 5 * minute,
+  osdBootMs: 5 * second,
+  reportMs: 5 * second,
+  mapMs: 3 * second,
+  bootMs: 20 * second,
+  pullMs: 0,
+};
+
+function deed(type: Deed["type"], forMs = 8 * minute, thenMs = hour): Deed {
+  return { type, which: 1, forMs, thenMs };
+}
+
+const runs: Readonly<Record<string, Partial<Run>>> = {
+  "a drain by force": {
+    deeds: [deed("drainByForce", 90 * minute)],
+    turns: ["looks", { unanswered: "pg " }],
+  },
+  "an outage without a mgr": {
+    deeds: [deed("mgrFails", 8 * minute, 10 * second), deed("drainByForce")],
+  },
+  "new Pods for a node that stays off": {
+    deeds: [deed("maintenance", 90 * minute), deed("pendingPodsAreDeleted")],
+  },
+  "a grown cluster with one copy": { site: { ...site, hasGrown: true, keepsOneCopy: true } },
+  "the move to the host network": {
+    site: { ...site, nodes: 4, hasGateways: true },
+    deeds: [deed("changeNetwork")],
+  },
+  "a new disk whose OSD boots slowly": {
+    hardware: { ...hardware, osdBootMs: 4 * minute },
+    deeds: [deed("newDisk", 0, 3 * hour)],
+  },
+  "a node that fails": { deeds: [deed("nodeFails")] },
+};
+
+test.each(Object.entries(runs))(
+  "jackdaw status tells the truth about %s",
+  async (_name, run) => {
+    const states = await livesThrough({ site, hardware, deeds: [], turns: ["looks"], ...run });
+
+    expect(states).toBeGreaterThan(0);
+  },
+  120_000,
+);

@@ -9,7 +9,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the operator has begun the [removal of that OSD](../design/osds.md), and whether the OSD was out before",
     ifLost:
-      "The removal goes on with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks for `ceph osd in`.",
+      "The removal goes on with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks you to mark it in.",
   },
   {
     place: "label",

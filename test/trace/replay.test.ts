@@ -19,9 +19,9 @@ import type { Trace, TraceEntry } from "./trace.ts";
 const early: ReadonlySet<string> = new Set(["timedOut", "unreachable", "aborted", "EAGAIN"]);
 
 describe("a trace of a real run, said again to the simulated cluster", () => {
-  const trace = JSON.parse(
-    readFileSync(new URL("ceph-20.2.4.json", import.meta.url), "utf8"),
-  ) as Trace;
+  const recorded = readFileSync(new URL("ceph-20.2.4.json", import.meta.url), "utf8");
+  // the Services of the test cluster are in 198.18.64.0/20, and simulated ones in 10.96.0.0/12
+  const trace = JSON.parse(recorded.replaceAll(/198\.18(?=\.(?:6[4-9]|7\d)\.)/g, "10.96")) as Trace;
   /** What Ceph and its simulation answer otherwise, by command. */
   const found = new Map<string, Set<string>>();
   const asked = new Set<string>();
@@ -30,6 +30,13 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
     const spec = (trace.cluster as CephCluster).spec;
     const devices = spec?.storage?.nodes?.find(({ name }) => name === `node${node}`)?.devices ?? [];
     return devices.map(({ name = "" }) => name.replace("/dev/", "")).join(" ");
+  };
+
+  /** A mon is reached only through its Service, so that gets the address which the mon announces. */
+  const withRecordedAddress = (service: SimObject, name: string): SimObject => {
+    const writes = trace.entries.filter((entry) => entry.type === "write" && entry.name === name);
+    const [, clusterIP] = /--public-addr=([\d.]+)/.exec(JSON.stringify(writes)) ?? [];
+    return clusterIP ? (mergePatch(service, { spec: { clusterIP } }) as SimObject) : service;
   };
 
   beforeAll(async () => {
@@ -48,9 +55,10 @@ describe("a trace of a real run, said again to the simulated cluster", () => {
     }: Extract<TraceEntry, { type: "write" }>): void => {
       const resource = sim.store.resource({ ...kind, namespaced: true });
       const key = { namespace: kind.namespace ?? "", name: kind.name };
-      const object = JSON.parse(
+      const sent = JSON.parse(
         JSON.stringify(body ?? {}).replaceAll(trace.clusterUid, cluster.metadata.uid ?? ""),
       ) as SimObject;
+      const object = kind.kind === "Service" ? withRecordedAddress(sent, kind.name) : sent;
       const door = subresource === undefined ? {} : { subresource };
       switch (verb) {
         case "create":

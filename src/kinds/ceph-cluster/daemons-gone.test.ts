@@ -15,18 +15,21 @@ const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 
 /**
  * Starts a pass in which Ceph falls silent from the first command that `isFirst` accepts: as with
- * librados, the callers wait.
+ * librados, the callers wait. If that command is for the mgr, the mons go on answering.
  */
 function passUntilSilence(
   world: TestWorld,
   isFirst: (command: CephCommand, options: CephCommandOptions) => boolean,
 ) {
   const pass = { isSilent: false, isOver: false };
+  let areMonsSilent = false;
   const silent = (ceph: Ceph): Ceph => ({
     close: () => ceph.close(),
     command: <T>(command: CephCommand, options: CephCommandOptions = {}) => {
+      const isForMgr = options.target === "mgr";
       pass.isSilent ||= isFirst(command, options);
-      return pass.isSilent
+      areMonsSilent ||= isFirst(command, options) && !isForMgr;
+      return (isForMgr ? pass.isSilent : areMonsSilent)
         ? withinLimits(world.clock, command.prefix, options, () => new Promise<T>(() => {}))
         : ceph.command<T>(command, options);
     },

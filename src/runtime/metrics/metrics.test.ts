@@ -49,7 +49,7 @@ describe("metrics", () => {
     const byName = (a: Described, b: Described): number => a.name.localeCompare(b.name);
     // the page also has the metrics of object stores and fences, which the runtime does not know
     const documented = (await fromDocs()).filter(
-      ({ name }) => !/^jackdaw_(certificate|fenced)_/.test(name),
+      ({ name }) => !/^jackdaw_(certificate|fenced|mirroring)_/.test(name),
     );
     expect(there.sort(byName)).toEqual(documented.sort(byName));
   });

@@ -208,7 +208,7 @@ describe("the devices of a node", () => {
     const { message = "" } =
       (await world.conditionOf(CephCluster, "rook-ceph", "Progressing")) ?? {};
     expect(message).toMatch(
-      /osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring it back/,
+      /osd\.\d's node node2 is gone \(also for osd\.\d and osd\.\d\): bring the node back/,
     );
     expect(message.split("bring the node back with its disks")).toHaveLength(2);
   });

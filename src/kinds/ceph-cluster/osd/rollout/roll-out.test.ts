@@ -198,7 +198,7 @@ describe("an update of OSDs", () => {
       status: "False",
       reason: "UpdatingOSDs",
       message:
-        "Updating OSDs: 0 of 3; osd.0 waits: Ceph says it is not ok to stop: 8 PGs of pool rbd (size 2, min_size 2) would become inactive; raise its size or lower min_size",
+        "Updating OSDs: 0 of 3; osd.0 waits: Ceph says it is not ok to stop: 8 PGs of pool rbd (size 2, min_size 2) would become inactive; raise its size or lower min_size; warning: the loss of one node can stop pool rbd, because min_size equals size; run ceph osd pool set rbd size 3 && ceph osd pool set rbd min_size 2 [DependsOnOneNode=minSize]",
     });
     const pools = world.ceph.state()?.pools ?? [];
     const [last] = pools.splice(-1, 1);

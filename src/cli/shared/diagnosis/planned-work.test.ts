@@ -259,6 +259,35 @@ describe("a restart of mons", () => {
 
     expect([await stateAfter(15), await stateAfter(30)]).toEqual(["progress", "outage"]);
   });
+
+  test("is no mere election if most of them have been away for minutes", async () => {
+    const { world, stateAfter } = await restarted(["a", "b"]);
+    await world.clock.advance(600_000);
+    for (const { metadata } of await world.kube.list(Pod, { labels: { mon: "a" } }))
+      await world.kube.delete(Pod, metadata);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+
+    expect(await stateAfter(15)).toBe("outage");
+  });
+
+  test("does not excuse a silent Ceph whose PGs were last inactive", async () => {
+    const { world, stateAfter } = await restarted(["a"]);
+    const details = { PG_AVAILABILITY: { severity: "HEALTH_WARN", message: "1 pg inactive" } };
+    const status = { ceph: { health: "HEALTH_WARN", details } };
+    await world.kube.mergePatch(
+      CephCluster,
+      keyOf(namespace),
+      { status },
+      { subresource: "status" },
+    );
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+
+    expect(await stateAfter(15)).toBe("fault");
+  });
 });
 
 test.each([

@@ -12,6 +12,7 @@ import { labelled, withHostname } from "../../../daemons/lookups.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../../daemons/mon-request.ts";
 import {
   hasEnded,
+  isReady,
   readySince,
   runningSince,
   timeOf,
@@ -223,8 +224,18 @@ export function isStartingSlowly(
   return trouble?.code === "failsProbe" && hasJustStarted(pod, now, since);
 }
 
+/** Whether so many mons have been away for minutes that the others have had no quorum. */
+function haveMonsBeenAway(seen: Observed): boolean {
+  const away = labelled(seen.pods, "app", apps.mon)
+    .filter((pod) => !isReady(pod) && !hasEnded(pod))
+    .filter((pod) => seen.now - absentSince(seen, pod) > returnMs);
+  return away.length * 2 > labelled(seen.deployments, "app", apps.mon).length;
+}
+
 /** Whether the Pod of a mon is being replaced, so that the mons may be electing a leader. */
-export function isMonRestarting({ workloads, deployments, now }: Observed): boolean {
+export function isMonRestarting(seen: Observed): boolean {
+  if (haveMonsBeenAway(seen)) return false;
+  const { workloads, deployments, now } = seen;
   const createdAt = ({ metadata }: KubeObject) => timeOf(metadata.creationTimestamp) ?? 0;
   return labelled(workloads.pods, "app", apps.mon).some((pod) => {
     const { deletionTimestamp, labels } = pod.metadata;

@@ -79,7 +79,9 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked")
     return isSilentForOperator && !(cluster && isExternal(cluster)) ? [noQuorum(seen)] : checks;
-  if (ceph.hasMajority && isMonRestarting(seen))
+  // an election explains the silence, but not the inactive PGs that the operator has last seen
+  const wereServing = !raised.some(({ code }) => code === "PG_AVAILABILITY");
+  if (ceph.hasMajority && wereServing && isMonRestarting(seen))
     return [
       {
         severity: "progress",

@@ -19,7 +19,7 @@ export interface DaemonPlaces {
 export interface DaemonObjects {
   readonly deployments: readonly Stored<Deployment>[];
   /** Only those of daemons that are bound to no node matter. */
-  readonly pods: readonly Stored<Pod>[];
+  readonly pods: readonly Pod[];
   readonly nodes: readonly Stored<Node>[];
 }
 

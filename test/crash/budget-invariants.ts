@@ -3,12 +3,13 @@ import { hasBudgets } from "../../src/daemons/pod/has-budgets.ts";
 import { Node, type Pod } from "../../src/kube/kinds.ts";
 import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { hasQuorum } from "../../src/simceph/state/observe.ts";
-import { pgState, poolsThatNeed } from "../../src/simceph/state/placement-groups.ts";
+import { pgState } from "../../src/simceph/state/placement-groups.ts";
 import { majority, type SimState } from "../../src/simceph/state/sim-state.ts";
 import { allowedBy, budgetsOf } from "../../src/simkube/api/evict.ts";
 import type { SimObject } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { LiveDaemons } from "./live-daemons.ts";
+import { poolsThatNeed } from "./pgs-that-need.ts";
 import type { Teller } from "./ready-promises.ts";
 
 /** Evictions that are allowed and must not be. */

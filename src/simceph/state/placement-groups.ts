@@ -77,23 +77,14 @@ const osdsThatAre = ({ osds }: SimState, holds: (osd: SimOsd) => boolean) =>
   [...osds.values()].filter(holds);
 
 /**
- * Pools with PGs that could become unavailable without these OSDs, because the copies of a PG may
- * be in exactly the affected failure domains. An OSD that has missed writes has no copy.
- */
-export function poolsThatNeed(state: SimState, stopped: readonly number[]): readonly SimPool[] {
-  const tooSmall = poolsBelowMinSize(state, stopped);
-  const losesSite = (pool: SimPool) =>
-    stopped.some((id) => state.osds.get(id)?.up) &&
-    missesSite(state, pool, (osd) => lacksCopy(osd) || stopped.includes(osd.id));
-  if (state.stretch === undefined) return tooSmall;
-  return state.pools.filter((pool) => tooSmall.includes(pool) || losesSite(pool));
-}
-
-/**
  * In stretch mode, a PG needs a copy in each site. Ceph gives a site up only if it has lost all its
  * OSDs and all its mons.
  */
-function missesSite(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => boolean): boolean {
+export function missesSite(
+  state: SimState,
+  pool: SimPool,
+  lacks: (osd: SimOsd) => boolean,
+): boolean {
   return sitesOf(state).some((site) => {
     const isHere = (osd: SimOsd) => siteOf(state, osd) === site;
     const hasMon = state.mons.some(
@@ -104,7 +95,7 @@ function missesSite(state: SimState, pool: SimPool, lacks: (osd: SimOsd) => bool
   });
 }
 
-/** Those of `poolsThatNeed` that `osd ok-to-stop` finds: it knows nothing of sites. */
+/** The pools for which `osd ok-to-stop` refuses these OSDs: it knows nothing of sites. */
 export function poolsBelowMinSize(state: SimState, stopped: readonly number[]): readonly SimPool[] {
   if (!stopped.some((id) => state.osds.get(id)?.up)) return [];
   return state.pools.filter(
@@ -113,7 +104,8 @@ export function poolsBelowMinSize(state: SimState, stopped: readonly number[]): 
   );
 }
 
-const lacksCopy = (osd: SimOsd) => !osd.up || osd.move?.type === "recovery";
+/** An OSD that is down, or has missed writes, has no copy. */
+export const lacksCopy = (osd: SimOsd) => !osd.up || osd.move?.type === "recovery";
 
 /**
  * For some PGs that stand for all of a pool on this OSD, the OSDs with a complete copy. In stretch

@@ -7,7 +7,7 @@ import {
 } from "../../../src/kube/kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
-import { pgStates, poolsThatNeed } from "../../../src/simceph/state/placement-groups.ts";
+import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import type { SimOsd } from "../../../src/simceph/state/sim-state.ts";
 import { budgetsOf } from "../../../src/simkube/api/evict.ts";
 import type { SimObject } from "../../../src/simkube/api/sim-object.ts";
@@ -15,6 +15,7 @@ import { hasPower, isOutOfService } from "../../../src/simkube/controllers/nodes
 import { dangerousBudgets } from "../budget-invariants.ts";
 import { secondWriters, watchFences } from "../fence-invariants.ts";
 import { isReady, liveDaemons } from "../live-daemons.ts";
+import { poolsThatNeed } from "../pgs-that-need.ts";
 import { hour, type Life, minute, type Watcher } from "./months-life.ts";
 import { namespace } from "./months-site.ts";
 

@@ -3,8 +3,9 @@
 
 import { Deployment, Job, Node } from "../../../src/kube/kinds.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
-import { pgStates, poolsThatNeed } from "../../../src/simceph/state/placement-groups.ts";
+import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import { hasPower } from "../../../src/simkube/controllers/nodes.ts";
+import { poolsThatNeed } from "../pgs-that-need.ts";
 import type { Life } from "./months-life.ts";
 import { namespace } from "./months-site.ts";
 

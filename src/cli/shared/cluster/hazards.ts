@@ -31,6 +31,7 @@ import {
   Deployment,
   isKubeError,
   type KubeObject,
+  type KubeReader,
   type MissingRight,
   type Node,
   Pod,
@@ -131,7 +132,7 @@ function versionOf(cluster: CephCluster): CephVersion | undefined {
 interface Sources {
   readonly kube: StoredReader;
   /** For Pods, if `kube` is a copy without them. */
-  readonly live?: StoredReader | undefined;
+  readonly live?: KubeReader | undefined;
   /** Without it, Ceph is not asked. */
   readonly connector?: CephConnector | undefined;
   readonly operator: Operator;

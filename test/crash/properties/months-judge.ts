@@ -94,8 +94,10 @@ function outageIsTold({ life, status, ageOf }: Case): string | undefined {
   return isPatient ? "clients cannot write, but it advises patience" : undefined;
 }
 
-function healthSurvivesANode({ life, status }: Case): string | undefined {
+function healthSurvivesANode({ life, status, ageOf }: Case): string | undefined {
   if (status.state !== "healthy" || indispensableNodes(life).length === 0) return undefined;
+  // the mgr hears late that an OSD has returned with old copies
+  if (ageOf(stageOf(life)) < 3 * life.hardware.reportMs) return undefined;
   return "it says healthy, but the loss of one node would stop clients";
 }
 

@@ -23,8 +23,8 @@ test("README.md's progress messages are in the recording of the demo", () => {
 
 test.each([
   ["README.md", "Deploy it"],
-  ["docs/volumes.md", "Create a PVC, and mount it in a Pod"],
-  ["docs/volumes.md", "Take and restore a snapshot"],
+  ["docs/storage/volumes.md", "Create a PVC, and mount it in a Pod"],
+  ["docs/storage/volumes.md", "Take and restore a snapshot"],
 ])("%s: '%s' has commands of the quick start, which the end-to-end tests run", (page, heading) => {
   const linesOf = (blocks: readonly CommandBlock[]) =>
     blocks.flatMap(({ commands }) => commands.split("\n"));

@@ -4,6 +4,7 @@ import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
 import { version } from "../src/version.ts";
+import { printedAddresses } from "./releases/printed-addresses.ts";
 import { releases } from "./releases/releases.ts";
 import { commandBlocks } from "./support/command-blocks.ts";
 import { referencePages } from "./support/reference-pages.ts";
@@ -196,35 +197,14 @@ describe("the pages", () => {
 
   test("are all in the index, which README.md links", () => {
     const unlisted = docs.filter((name) => !textOf("docs/README.md").includes(`](${name})`));
+    const forwards = (name: string) => textOf(`docs/${name}`).includes("<!-- forwards:");
 
-    // fields.md only forwards
-    expect(unlisted.sort()).toEqual(["README.md", "fields.md"]);
+    expect(unlisted.filter((name) => !forwards(name))).toEqual(["README.md"]);
     expect(textOf("README.md")).toContain("](docs/README.md)");
   });
 
   test("that the messages, alerts, help, manifests and charts of a release name exist", () => {
-    // users of those releases read these addresses, whatever today's code prints
-    const printed = [
-      "reference",
-      "reference/rights",
-      "reference/settings",
-      "charts",
-      "external-clusters",
-      "keys",
-    ];
-    const inComments = [
-      "fields",
-      "install",
-      "mirroring",
-      "monitoring",
-      "nfs",
-      "nvmeof",
-      "object-storage",
-      "reference/alerts",
-      "reference/fields",
-    ];
-
-    expect([...printed, ...inComments].filter((name) => !isThere(`docs/${name}.md`))).toEqual([]);
+    expect(printedAddresses.filter((address) => !leadsSomewhere("README.md", address))).toEqual([]);
   });
 
   test("that the code, the manifests and the charts name exist", () => {

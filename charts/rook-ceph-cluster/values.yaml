@@ -258,7 +258,7 @@ cephBlockPoolsVolumeSnapshotClass:
   labels: {}
   parameters: {}
 
-# Object stores, realms, zone groups, zones and users: {name, spec}; see docs/object-storage.md. The default store needs three nodes.
+# Object stores, realms, zone groups, zones and users: {name, spec}; see docs/storage/object-storage.md. The default store needs three nodes.
 # Set [] if you do not need one.
 cephObjectStores:
   - name: ceph-objectstore

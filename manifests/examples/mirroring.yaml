@@ -1,4 +1,4 @@
-# A mirrored pool, and the daemons for RBD and CephFS. Apply it in both clusters; docs/mirroring.md shows how to exchange their tokens.
+# A mirrored pool, and the daemons for RBD and CephFS. Apply it in both clusters; docs/sites/mirroring.md shows how to exchange their tokens.
 apiVersion: ceph.rook.io/v1
 kind: CephBlockPool
 metadata:

@@ -40,7 +40,7 @@ export const poolRules = {
     ...withPools,
     needs: "cluster",
     meaning: "A pool has no `deviceClass`, and so spreads its data over flash and hard disks.",
-    remedy: "[Give each pool a class](../flash-and-hard-disks.md).",
+    remedy: "[Give each pool a class](../disks/flash-and-hard-disks.md).",
     find: poolsOnMixedDisks,
   },
 } as const satisfies HazardRules;

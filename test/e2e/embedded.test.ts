@@ -229,7 +229,7 @@ describe("the embedded cluster, with kubectl", () => {
       "docs/troubleshoot/osds.md",
       "docs/moving-from-rook.md",
       "CHANGELOG.md",
-      "docs/upgrades.md",
+      "docs/operate/upgrades.md",
     ];
     const commands = pages
       .flatMap((page) => inlineCommands(page, "kubectl"))

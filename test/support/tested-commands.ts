@@ -54,7 +54,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "If no other host can take the data": "test/e2e/database/chapters/replace-disk.ts",
     "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
   },
-  "docs/fast-volumes.md": { "Find the busy PVC": "test/e2e/csi/busy-claim.test.ts" },
+  "docs/storage/fast-volumes.md": { "Find the busy PVC": "test/e2e/csi/busy-claim.test.ts" },
   "docs/get-space-back.md": {
     "If the cluster is full": "test/e2e/csi/space.test.ts",
     "Set the limit back": "test/e2e/csi/space.test.ts",
@@ -65,7 +65,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Delete Released volumes": "test/e2e/csi/space.test.ts",
     "Delete volumes without a PersistentVolume": "test/e2e/csi/space.test.ts",
   },
-  "docs/flash-and-hard-disks.md": {
+  "docs/disks/flash-and-hard-disks.md": {
     "1. Look up the class of your disks": "test/e2e/csi/space.test.ts",
     "2. Give every pool that class": "test/e2e/csi/space.test.ts",
     "Move an erasure coded pool": "test/e2e/long/pools-alone.test.ts",
@@ -75,7 +75,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "A CephClient": "test/e2e/long/task-pages.test.ts",
     "The CSI drivers": "test/e2e/database/chapters/update-ceph.ts",
   },
-  "docs/mirroring.md": {
+  "docs/sites/mirroring.md": {
     "Create the pool in both clusters": "test/e2e/long/task-pages.test.ts",
     "Exchange the tokens": "test/e2e/long/task-pages.test.ts",
     "Mirror an image": "test/e2e/long/task-pages.test.ts",
@@ -84,7 +84,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove it": "test/e2e/long/task-pages.test.ts",
     Status: "test/e2e/long/task-pages.test.ts",
   },
-  "docs/nfs.md": {
+  "docs/storage/nfs.md": {
     "Start a server": "test/e2e/long/task-pages.test.ts",
     "Export a directory": "test/e2e/long/task-pages.test.ts",
     "Mount it": "test/e2e/csi/volume-kinds.test.ts",
@@ -92,7 +92,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Claim volumes over NFS": "test/e2e/csi/volume-kinds.test.ts",
     "Remove it": "test/e2e/long/task-pages.test.ts",
   },
-  "docs/object-storage.md": {
+  "docs/storage/object-storage.md": {
     "Create a store": "test/e2e/long/task-pages.test.ts",
     "Connect an application": "test/e2e/long/task-pages.test.ts",
     "Delete a store": "test/e2e/long/task-pages.test.ts",
@@ -100,17 +100,17 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Claim a bucket through COSI": "test/e2e/long/with-cosi.test.ts",
     "Delete a bucket of COSI": "test/e2e/long/with-cosi.test.ts",
   },
-  "docs/buckets.md": {
+  "docs/storage/buckets.md": {
     Claims: "test/e2e/long/task-pages.test.ts",
     "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
     "Change a claim": "test/e2e/long/task-pages.test.ts",
     "Delete a claim": "test/e2e/long/task-pages.test.ts",
   },
-  "docs/s3-users.md": {
+  "docs/storage/s3-users.md": {
     Users: "test/e2e/long/task-pages.test.ts",
     Accounts: "test/e2e/long/task-pages.test.ts",
   },
-  "docs/multisite.md": {
+  "docs/sites/multisite.md": {
     "The master zone": "test/e2e/long/task-pages.test.ts",
     "The second zone": "test/e2e/long/task-pages.test.ts",
     "Write in one zone, and read in the other": "test/e2e/long/task-pages.test.ts",
@@ -119,7 +119,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/networks.md": {
     "The host network": "test/e2e/long/host-network.test.ts",
   },
-  "docs/stretch-clusters.md": {
+  "docs/sites/stretch-clusters.md": {
     "Create one": "test/e2e/long/stretch.test.ts",
   },
   "docs/recover/prevent-a-deletion.md": {
@@ -130,11 +130,11 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "The program": "test/e2e/release.test.ts",
     "The package": "test/e2e/package.test.ts",
   },
-  "docs/volumes.md": {
+  "docs/storage/volumes.md": {
     "Resize a PVC": "test/e2e/database/chapters/replace-disk.ts",
     "Encrypted volumes": "test/e2e/csi/volume-kinds.test.ts",
   },
-  "docs/with-rook.md": {
+  "docs/start/with-rook.md": {
     "Use it with Rook": "test/e2e/long/commands-under-rook.test.ts",
     Rights: "test/e2e/long/commands-under-rook.test.ts",
     "Back up": "test/e2e/long/commands-under-rook.test.ts",
@@ -153,7 +153,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Helm charts": "test/e2e/charts.test.ts",
     "Suspend Argo CD": "test/e2e/long/under-argo-cd.test.ts",
   },
-  "docs/external-clusters.md": {
+  "docs/sites/external-clusters.md": {
     "Connect to Proxmox or cephadm": "test/e2e/csi/external-cluster.test.ts",
     Connect: "test/e2e/long/external.test.ts",
     Disconnect: "test/e2e/csi/external-cluster.test.ts",
@@ -168,7 +168,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Pin the images": "test/e2e/support/flux-move.ts",
     "Go back": "test/e2e/long/documented-commands.test.ts",
   },
-  "docs/moving-with-flux.md": {
+  "docs/start/moving-with-flux.md": {
     "1. Pin the images, and turn off the wait": "test/e2e/support/flux-move.ts",
     "2. Stop the operator": "test/e2e/support/flux-move.ts",
     "3. Change the charts": "test/e2e/support/flux-move.ts",
@@ -188,7 +188,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Turn fencing on": "test/e2e/database/chapters/lose-power.ts",
     "The addresses of a node": "test/e2e/database/chapters/lose-power.ts",
   },
-  "docs/volume-backups.md": {
+  "docs/storage/volume-backups.md": {
     "Save a PVC": "test/e2e/database/volsync.ts",
     "Restore a PVC": "test/e2e/database/volsync.ts",
   },

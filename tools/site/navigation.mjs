@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { manualPages, placeOf, textOf } from "./pages.mjs";
 
 const index = "docs/README.md";
+const forwarding = manualPages().filter((page) => textOf(page).includes("<!-- forwards:"));
 /** These pages only lead to others. */
-export const unlisted = [index, "docs/fields.md", "docs/reference.md"];
+export const unlisted = [index, "docs/reference.md", ...forwarding];
 
 const firstCellOf = (row) => row.split("|")[1].trim();
 

@@ -108,19 +108,19 @@ test("the search finds the code of a problem, and of a health check", () =>
 
 for (const [words, section] of [
   ["CrashLoopBackOff", "troubleshoot/pods.html#a-pod-is-in-crashloopbackoff"],
-  ["resize PVC", "volumes.html#resize-a-pvc"],
-  ["how do I expand my claims", "volumes.html#resize-a-pvc"],
+  ["resize PVC", "storage/volumes.html#resize-a-pvc"],
+  ["how do I expand my claims", "storage/volumes.html#resize-a-pvc"],
   ["upgrade", "operate/upgrade-ceph.html#upgrade-ceph"],
   ["rook ceph dashboard", "operate/check-the-cluster.html#open-the-dashboard"],
   ["restart node", "operate/nodes.html#reboot-a-node"],
   ["remove osd", "disks/replace.html#replace-or-remove-an-osd"],
   ["uninstall", "operate/uninstall.html#stop-or-uninstall-the-operator"],
   ["tear down", "operate/uninstall.html#stop-or-uninstall-the-operator"],
-  ["S3", "object-storage.html#s3-object-storage"],
+  ["S3", "storage/object-storage.html#s3-object-storage"],
   ["monitor died", "troubleshoot/mons.html#one-mon-is-down"],
   ["monitoring", "monitoring.html#monitoring-with-prometheus-and-grafana"],
-  ["PVC isn't bound", "volume-problems.html#a-pvc-is-stuck-in-pending-and-is-not-bound"],
-  ["create storage class", "volumes.html#create-a-storageclass"],
+  ["PVC isn't bound", "troubleshoot/volume-problems.html#a-pvc-is-stuck-in-pending-and-is-not-bound"],
+  ["create storage class", "storage/volumes.html#create-a-storageclass"],
 ]) {
   test(`the search for "${words}" has its section among the first three`, () =>
     withPage({ viewport: desktop }, async (page) => {
@@ -157,7 +157,7 @@ test("the colors follow the system, and a switch changes them", () =>
 
 test("on a phone, the menu leads to pages that are no wider than the screen", () =>
   withPage({ viewport: phone }, async (page) => {
-    for (const name of ["how-it-fits-together", "troubleshooting", "reference/fields"]) {
+    for (const name of ["start/how-it-fits-together", "troubleshooting", "reference/fields"]) {
       await page.getByRole("button", { name: "Menu" }).click();
       await follow(page, `docs/${name}.md`);
       const width = await page.evaluate(() => document.documentElement.scrollWidth);

@@ -15,7 +15,7 @@ export const mirroringReasons = {
   PeerSecretUnusable: {
     meaning:
       "a Secret of `peers.secretNames` is missing, has no token of another cluster, or an outdated one",
-    helps: "copy the token Secret of the other cluster ([mirroring](../mirroring.md))",
+    helps: "copy the token Secret of the other cluster ([mirroring](../sites/mirroring.md))",
   },
   PeerRefused: {
     meaning:

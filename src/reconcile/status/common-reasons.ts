@@ -32,7 +32,7 @@ export const commonReasons = {
   },
   ClusterIsExternal: {
     meaning:
-      "the object needs daemons, but its CephCluster is [external](../external-clusters.md); the operator changes nothing",
+      "the object needs daemons, but its CephCluster is [external](../sites/external-clusters.md); the operator changes nothing",
     helps: "create the file system or gateway in that cluster itself",
   },
   DaemonsNotSupported: {

@@ -11,7 +11,7 @@ import { testCluster, top } from "../support/test-cluster.ts";
 
 // A user follows the page with the single program, from a Ceph that no operator has created.
 
-const page = "docs/external-clusters.md";
+const page = "docs/sites/external-clusters.md";
 const program = join(top, "build/single/jackdaw");
 const address = "198.18.0.50";
 

@@ -224,7 +224,7 @@ test("in a full cluster, a deletion hangs until the limit is raised", async () =
 });
 
 test("a hard disk that is added after the pools have their class stays empty", async () => {
-  const page = "docs/flash-and-hard-disks.md";
+  const page = "docs/disks/flash-and-hard-disks.md";
   const setClass = (path: string) => [
     { op: "add", path: `/spec/${path}/deviceClass`, value: "ssd" },
     { op: "add", path: `/spec/${path}/enableCrushUpdates`, value: true },

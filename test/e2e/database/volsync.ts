@@ -1,4 +1,4 @@
-// Follows docs/volume-backups.md with the real VolSync, for claims in the namespace `default`.
+// Follows docs/storage/volume-backups.md with the real VolSync, for claims in the namespace `default`.
 
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -12,7 +12,7 @@ import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { outsideBucket, startOutsideBucket } from "./outside-bucket.ts";
 
-const page = "docs/volume-backups.md";
+const page = "docs/storage/volume-backups.md";
 const image = "quay.io/backube/volsync:0.16.0";
 const content = `VolSync's Helm chart in chart/, the image ${image} as volsync.tar, and as mover.tar either a copy or a smaller image of that name with only the restic mover`;
 

@@ -106,7 +106,7 @@ describe("on a node of Proxmox", () => {
 
   test("the single program follows the page", async () => {
     const [onProvider = ""] = commandsOf(
-      "docs/external-clusters.md",
+      "docs/sites/external-clusters.md",
       "Connect to Proxmox or cephadm",
     );
 

@@ -131,7 +131,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "an image is mirrored, fails over and back, and is promoted by force",
     async () => {
-      const page = "docs/mirroring.md";
+      const page = "docs/sites/mirroring.md";
       const setUp = ["Create the pool in both clusters", "Exchange the tokens", "Mirror an image"];
       await follow(page, [...setUp, "Fail over"], sites(namespace, second));
 
@@ -168,14 +168,14 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
     async () => {
       await reader.do("kubectl apply -f manifests/pools-test.yaml");
       await whenReady(namespace, "cephfilesystem", "myfs", 300);
-      await follow("docs/nfs.md", ["Start a server", "Export a directory"]);
+      await follow("docs/storage/nfs.md", ["Start a server", "Export a directory"]);
 
       // the nodes' kernel has no NFS, and Ceph's image has libnfs
-      const [client = ""] = commandsOf("docs/nfs.md", "Use it without a mount");
+      const [client = ""] = commandsOf("docs/storage/nfs.md", "Use it without a mount");
       expect(await toolbox(["sh", "-ec", client], { seconds: 120 })).toBe(
         "copied 16 bytes\nhello from Ceph\n",
       );
-      await follow("docs/nfs.md", ["Remove it"]);
+      await follow("docs/storage/nfs.md", ["Remove it"]);
     },
     timeout,
   );
@@ -183,13 +183,17 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "a Pod stores an object in a bucket",
     async () => {
-      await follow("docs/object-storage.md", ["Create a store", "Connect an application"]);
-      await follow("docs/buckets.md", ["Claims", "Use the bucket from a Pod", "Change a claim"]);
-      await follow("docs/s3-users.md", ["Users", "Accounts"]);
+      await follow("docs/storage/object-storage.md", ["Create a store", "Connect an application"]);
+      await follow("docs/storage/buckets.md", [
+        "Claims",
+        "Use the bucket from a Pod",
+        "Change a claim",
+      ]);
+      await follow("docs/storage/s3-users.md", ["Users", "Accounts"]);
 
-      const [, remove = ""] = commandsOf("docs/buckets.md", "Delete a claim");
+      const [, remove = ""] = commandsOf("docs/storage/buckets.md", "Delete a claim");
       expect(await reader.do(remove)).toContain('"photos" deleted');
-      await follow("docs/object-storage.md", ["Delete a store"]);
+      await follow("docs/storage/object-storage.md", ["Delete a store"]);
     },
     timeout,
   );
@@ -202,7 +206,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       );
 
       const setUp = ["The master zone", "The second zone"];
-      await follow("docs/multisite.md", [
+      await follow("docs/sites/multisite.md", [
         ...setUp,
         "Write in one zone, and read in the other",
         "See how far a zone is behind",

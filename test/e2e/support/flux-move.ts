@@ -21,7 +21,7 @@ import { top } from "./test-cluster.ts";
 
 const driversRelease = "ceph-csi-drivers";
 
-const page = "docs/moving-with-flux.md";
+const page = "docs/start/moving-with-flux.md";
 const headings = {
   pin: "1. Pin the images, and turn off the wait",
   stop: "2. Stop the operator",
@@ -29,7 +29,7 @@ const headings = {
   start: "4. Start the operator",
 };
 
-/** A commit of docs/moving-with-flux.md. */
+/** A commit of docs/start/moving-with-flux.md. */
 export type Step = keyof typeof headings;
 
 const given = process.env["ROOK"] ?? "";

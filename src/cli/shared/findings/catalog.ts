@@ -373,7 +373,7 @@ export const catalog = {
     },
     DriverHangs: {
       meaning: "A call of the driver has not returned, and Ceph serves the pool.",
-      remedy: "See [A call hangs](../volume-problems.md#a-call-hangs).",
+      remedy: "See [A call hangs](../troubleshoot/volume-problems.md#a-call-hangs).",
     },
     DriverBlocklisted: {
       meaning: "Ceph has blocklisted the client that the driver uses.",
@@ -490,7 +490,7 @@ export const catalog = {
       remedy: "End the client that the command names.",
     },
     ImageNotPrimary: {
-      meaning: "The image is the receiving side of a [mirror](../mirroring.md).",
+      meaning: "The image is the receiving side of a [mirror](../sites/mirroring.md).",
       remedy: "Fail over to this cluster.",
     },
     VolumeGone: {

@@ -110,7 +110,7 @@ export function explainOldKeys({ old, clients, oldNodes, next, isRotated }: OldK
     ...remark(
       of("consumer"),
       "external consumers",
-      "do not rotate them, which locks out their mounted volumes; move each consumer to new users, as docs/external-clusters.md describes",
+      "do not rotate them, which locks out their mounted volumes; move each consumer to new users, as docs/sites/external-clusters.md describes",
     ),
     ...remark(
       of("other"),

@@ -10,7 +10,7 @@ export const clusterReasons = {
   ClusterConnected: { meaning: "the external cluster answers", helps: "–" },
   ClusterConnecting: {
     meaning:
-      "the objects of an [external cluster](../external-clusters.md) are not imported yet, or its mons do not answer",
+      "the objects of an [external cluster](../sites/external-clusters.md) are not imported yet, or its mons do not answer",
     helps: "import them, or restore the network path to the mons that the message names",
   },
   ImportInvalid: {
@@ -25,12 +25,13 @@ export const clusterReasons = {
     isInSpec: true,
     meaning:
       "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
-    helps: "restore `mon.stretchCluster`, or [leave stretch mode](../stretch-clusters.md#limits)",
+    helps:
+      "restore `mon.stretchCluster`, or [leave stretch mode](../sites/stretch-clusters.md#limits)",
   },
   EnablingStretchMode: {
     meaning:
       "the operator enables stretch mode, or the zones of the OSDs or the existing pools do not allow it",
-    helps: "follow the message ([stretch clusters](../stretch-clusters.md))",
+    helps: "follow the message ([stretch clusters](../sites/stretch-clusters.md))",
   },
   IdentityMissing: {
     severity: "fault",

@@ -1,4 +1,4 @@
-// docs/volume-backups.md.
+// docs/storage/volume-backups.md.
 
 import { expect } from "@jest/globals";
 import { kubectl } from "../../support/kubectl.ts";

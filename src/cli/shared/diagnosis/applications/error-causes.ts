@@ -349,7 +349,9 @@ const ofNodes: readonly Row[] = [
       code: "ImageNotPrimary",
       link: "Volume",
       because: "its image is the mirror of one in another cluster",
-      help: [advise("use it in the other cluster, or fail over as docs/mirroring.md describes")],
+      help: [
+        advise("use it in the other cluster, or fail over as docs/sites/mirroring.md describes"),
+      ],
     }),
   },
   {

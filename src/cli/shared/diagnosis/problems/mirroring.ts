@@ -42,10 +42,10 @@ export function uncheckedCopies(seen: Observed, states: readonly ObjectState[]):
     .filter(isMirrored)
     .filter(({ object }) => isRook(seen) || !reportsMirroring(object.status))
     .map(({ title }) => title);
-  const ofMirrors = `whether the mirrored copies of ${sayObjects(unknown)} are current (docs/mirroring.md#status)`;
+  const ofMirrors = `whether the mirrored copies of ${sayObjects(unknown)} are current (docs/sites/mirroring.md#status)`;
   const hasZone = states.some(({ object }) => object.kind === "CephObjectZone");
   return [
     ...(unknown.length > 0 ? [advise(ofMirrors)] : []),
-    ...(hasZone ? [advise("whether the zones are in sync (docs/multisite.md)")] : []),
+    ...(hasZone ? [advise("whether the zones are in sync (docs/sites/multisite.md)")] : []),
   ];
 }

@@ -19,7 +19,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Write a file": "test/e2e/csi/quick-start.test.ts",
     "Read it from a second Pod": "test/e2e/csi/quick-start.test.ts",
     "Take a snapshot": "test/e2e/csi/quick-start.test.ts",
-    "Remove everything": "test/e2e/csi/quick-start.test.ts",
+    "Remove everything": "test/e2e/support/quick-start.ts",
   },
   "docs/operate/settings.md": {
     "Change a setting": "test/e2e/long/documented-commands.test.ts",
@@ -37,6 +37,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/uninstall.md": {
+    "After `jackdaw manifests`": "test/e2e/support/quick-start.ts",
     "What the charts leave": "test/e2e/charts.test.ts",
     "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },

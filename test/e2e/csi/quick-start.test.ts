@@ -8,7 +8,7 @@ import { eventually } from "../support/eventually.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
-import { adaptManifests, followerOf } from "../support/quick-start.ts";
+import { adaptManifests, followerOf, removeEverything } from "../support/quick-start.ts";
 import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { commitWorkingTree, UserFolder } from "../support/user-folder.ts";
@@ -79,7 +79,7 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
   if (nodes === 3) describe("and beyond it", beyondTheQuickStart);
 
   test("removes everything", async () => {
-    await follow("Remove everything");
+    await removeEverything(folder);
 
     expect(
       await kubectl([

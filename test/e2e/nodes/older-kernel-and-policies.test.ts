@@ -22,9 +22,10 @@ import {
 } from "../support/open-ports.ts";
 import { namespace } from "../support/operator.ts";
 import { probeReport, verdictsOf } from "../support/probe.ts";
-import { adaptManifests, followerOf } from "../support/quick-start.ts";
+import { adaptManifests, followerOf, removeEverything } from "../support/quick-start.ts";
 import { filledIn, Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
+import type { UserFolder } from "../support/user-folder.ts";
 
 const slowly = { seconds: 400, everyMs: 5000 };
 const cluster = "cephcluster/my-cluster";
@@ -41,9 +42,10 @@ const placeholders = {
 };
 
 let reader: Reader;
-const follow = followerOf("docs/quick-start.md", () => ({
+const folder: Pick<UserFolder, "do"> = {
   do: (commands, options) => reader.do(filledIn(commands, placeholders), options),
-}));
+};
+const follow = followerOf("docs/quick-start.md", () => folder);
 
 const applyPolicies = (network: string) =>
   reader.follow("docs/security.md", "Limit who reaches the ports", { "192.168.10.0/24": network });
@@ -316,7 +318,7 @@ describe("Linux 6.12", () => {
 });
 
 test("the quick start removes everything, under the policies", async () => {
-  await follow("Remove everything");
+  await removeEverything(folder);
 
   expect(await kubectl(["get", "crd,persistentvolume", "-o", "name"])).not.toMatch(/ceph|pvc-/);
   expect(await guest.run("cat /proc/mounts")).not.toMatch(/rbd\d| ceph /);

@@ -34,6 +34,15 @@ export function followerOf(page: string, folder: () => Pick<UserFolder, "do">) {
   };
 }
 
+/** Ends the quick start, which sends its reader on to the page on the uninstall. */
+export async function removeEverything(folder: Pick<UserFolder, "do">): Promise<void> {
+  await followerOf("docs/quick-start.md", () => folder)("Remove everything");
+  const followUninstall = followerOf("docs/operate/uninstall.md", () => folder);
+  // the third block is for an installation from the files in manifests/
+  await followUninstall("Stop or uninstall the operator", [0, 1]);
+  await followUninstall("After `jackdaw manifests`");
+}
+
 async function edit(file: string, change: (document: Document) => void): Promise<void> {
   const documents = parseAllDocuments(await readFile(file, "utf8"));
   for (const document of documents) change(document);

@@ -42,6 +42,11 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/change-the-cluster.md": {
+    "Change the cluster": "test/e2e/database/chapters/change-cluster.ts",
+    "Grow from one node to three": "test/e2e/database/chapters/change-cluster.ts",
+    "Remove a node": "test/e2e/database/chapters/change-cluster.ts",
+    "Reinstall a node": "test/e2e/database/chapters/change-cluster.ts",
+    "Move to the host network": "test/e2e/database/chapters/change-cluster.ts",
     "Replace or move a mon": "test/e2e/long/host-network.test.ts",
   },
   "docs/shutdown.md": {

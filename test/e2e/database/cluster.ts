@@ -65,23 +65,30 @@ export async function installJackdaw(reader: Reader, folder = ".", tag = "dev"):
 /** Only the nodes with their own kernels have the modules that the drivers' node plugins need. */
 export const keepPluginsOnKernelNodes = () => patchDrivers({ nodePlugin: onEitherKernelNode });
 
-/**
- * Lets the installed operator start Ceph, and waits until all witnesses write. `fields` replace
- * those of the CephCluster's spec.
- */
-export async function startWitnesses(reader: Reader, disks: Disks, fields = {}): Promise<void> {
+/** The CephCluster. `fields` replace those of its spec, and `options` are added to those of Ceph. */
+export async function clusterOfWitnesses(disks: Disks, fields = {}, options = {}) {
   const config = {
     // PGs that split would pause the witnesses, at other times in each run
     osd_pool_default_pg_autoscale_mode: "off",
     osd_pool_default_pg_num: "8",
     // as docs/operate/node-updaters.md advises for its gate
     bluestore_slow_ops_warn_lifetime: "120",
+    ...options,
   };
   const cluster = await clusterForRook({ mons: 3, mgrs: 2, devices: disks, config });
-  const spec = { ...cluster.spec, resources, ...nodeGateSpec(), ...fields };
-  await applyObjects({ ...cluster, spec });
+  return { ...cluster, spec: { ...cluster.spec, resources, ...nodeGateSpec(), ...fields } };
+}
+
+/** Lets the installed operator start that cluster, and waits until all witnesses write. */
+export async function startWitnesses(reader: Reader, disks: Disks, fields = {}): Promise<void> {
+  await applyObjects(await clusterOfWitnesses(disks, fields));
   await kubectl(["apply", "-f", join(top, "test/e2e/database/services.yaml")]);
-  await reader.do(`for kind in cephcluster cephblockpool cephfilesystemsubvolumegroup; do
+  await startWriting(reader);
+}
+
+/** Waits for the cluster and its pools, and then until all witnesses write. */
+export async function startWriting(reader: Reader): Promise<void> {
+  await reader.do(`for kind in cephcluster cephblockpool cephfilesystem,cephfilesystemsubvolumegroup; do
     kubectl -n ${namespace} wait --for=jsonpath={.status.phase}=Ready $kind --all --timeout=10m
   done
   kubectl apply -f manifests/volumes -f manifests/buckets/class-and-claim.yaml`);

@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, describe, test } from "@jest/globals";
 import { Reader } from "../support/reader.ts";
 import { testCluster } from "../support/test-cluster.ts";
+import { changeCluster, startWithOneNode } from "./chapters/change-cluster.ts";
 import { losePower, startWithFencing } from "./chapters/lose-power.ts";
 import { moveFromRook, requireRook, startWithRook } from "./chapters/move-from-rook.ts";
 import { noticeLosses } from "./chapters/notice-losses.ts";
@@ -59,4 +60,9 @@ describe("on a cluster with Ceph 18", () => {
 describe("on a cluster with fencing", () => {
   useCluster(startWithFencing);
   test("power: the node of the database, a mon and an OSD dies", () => losePower(reader));
+});
+
+describe("on a cluster of one node", () => {
+  useCluster(startWithOneNode);
+  test("life: it grows, is renumbered, and gets new machines", () => changeCluster(reader), 3_600_000);
 });

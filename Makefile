@@ -157,7 +157,7 @@ e2e: image ## runs the end-to-end tests on real Kubernetes and real Ceph on this
 	@$(call end_to_end,e2e)
 
 .PHONY: e2e-all
-e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and prints the time of each case
+e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and says of each file whether it has passed; E2E_SHARD=1/6 runs the first of six shares
 	@$(call end_to_end,e2e-all)
 
 .PHONY: e2e-kernel

@@ -142,10 +142,7 @@ describe("the shards of the end-to-end tests", () => {
     expect(shards.join(";")).toContain("three-nodes.test.ts,drain.test.ts,filesystem.test.ts");
   });
 
-  test("refuse a shard that does not exist, and the file that needs the requests of all others", () => {
+  test("refuse a shard that does not exist", () => {
     expect(sequence("5/4").stderr).toContain('Error: E2E_SHARD is "5/4"');
-    expect(sequence("1/4", ["unused-rights.test.ts"]).stderr).toContain(
-      "Error: unused-rights needs",
-    );
   });
 });

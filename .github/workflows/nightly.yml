@@ -1,4 +1,4 @@
-# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, the long end-to-end tests, the CSI drivers, Kubernetes 1.30 and 1.37,
+# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, the long end-to-end tests, the kernel, the CSI drivers, Kubernetes 1.30 and 1.37,
 # the Dockerfile, and Ceph's official images. It also audits the packages that ship.
 name: nightly
 on:
@@ -46,13 +46,18 @@ jobs:
       - run: make mutants
   real:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        target: [e2e-all, chaos, e2e-csi]
+        target: [e2e-all]
+        options: [E2E_SHARD=1/6, E2E_SHARD=2/6, E2E_SHARD=3/6, E2E_SHARD=4/6, E2E_SHARD=5/6, E2E_SHARD=6/6]
         ceph: [""]
         include:
+          - { target: e2e-csi, options: E2E_SHARD=1/2 }
+          - { target: e2e-csi, options: E2E_SHARD=2/2 }
+          - { target: e2e-kernel }
+          - { target: chaos }
           - { target: e2e, options: KUBERNETES=1.30 }
           - { target: e2e, options: KUBERNETES=1.37 }
           - { target: e2e, ceph: v19.2.7 }
@@ -65,7 +70,7 @@ jobs:
       options: --privileged --cgroupns=host
       volumes: ["/dev:/dev", "/lib/modules:/lib/modules:ro", /var/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk kmod xz-utils bzip2 skopeo
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk kmod xz-utils bzip2 skopeo rabbitmq-server
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # a test builds the images of earlier releases
@@ -97,6 +102,26 @@ jobs:
       - name: run the long tests that depend on the output of Kubernetes and Ceph
         if: matrix.target == 'e2e'
         run: make e2e-all T="long/plugin long/why-not e2e/rights" ${{ matrix.options }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        if: matrix.target == 'e2e-all'
+        with:
+          name: requests-${{ strategy.job-index }}
+          path: build/e2e-requests.jsonl
+  unused-rights:
+    needs: real
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: requests-*
+          path: build
+      - run: make install
+      - run: cat build/requests-*/*.jsonl >build/all.jsonl && E2E_REQUESTS=build/all.jsonl npm run e2e-all -- unused-rights
   audit:
     runs-on: ubuntu-latest
     timeout-minutes: 10

@@ -64,5 +64,9 @@ describe("on a cluster with fencing", () => {
 
 describe("on a cluster of one node", () => {
   useCluster(startWithOneNode);
-  test("life: it grows, is renumbered, and gets new machines", () => changeCluster(reader), 3_600_000);
+  test(
+    "life: it grows, is renumbered, and gets new machines",
+    () => changeCluster(reader),
+    3_600_000,
+  );
 });

@@ -40,31 +40,40 @@ interface Role extends KubeObject {
   rules: { apiGroups: string[]; resources: string[]; verbs: string[] }[];
 }
 
-// runs last of all files, since it looks at what the operator asked for in all of them
-test("in a run of every end-to-end test, the operator makes use of each right that it has", async () => {
-  const manifest = await readFile(
-    new URL("../../../manifests/common.yaml", import.meta.url),
-    "utf8",
-  );
-  const roles = parseAllDocuments(manifest)
-    .map((document) => document.toJS() as Role)
-    .filter(({ kind }) => kind === "Role" || kind === "ClusterRole");
-  const given = roles
-    .flatMap(({ rules }) => rules)
-    .flatMap(({ apiGroups, resources, verbs }) =>
-      apiGroups.flatMap((group) =>
-        resources.flatMap((resource) =>
-          verbs.map((verb) => `${verb} ${group === "" ? "" : `${group}/`}${resource}`),
-        ),
-      ),
-    );
-  const used = new Set(
-    (await keptRights(testCluster.keptRequests)).map(({ verb, resource }) => `${verb} ${resource}`),
-  );
+/** After a run in shards, `E2E_REQUESTS` names a file with the requests of all of them. */
+const requests = process.env["E2E_REQUESTS"] ?? testCluster.keptRequests;
+const testWithoutShards = process.env["E2E_SHARD"] ? test.skip : test;
 
-  // without the others there is nothing to look at: run make e2e-all
-  expect(used.size).toBeGreaterThan(0);
-  expect([...new Set(given)].filter((right) => !used.has(right) && !unused.has(right))).toEqual([]);
-  // a reason for what is no right any more
-  expect([...unused.keys()].filter((right) => !given.includes(right))).toEqual([]);
-});
+// runs last of all files, since it looks at what the operator asked for in all of them
+testWithoutShards(
+  "in a run of every end-to-end test, the operator makes use of each right that it has",
+  async () => {
+    const manifest = await readFile(
+      new URL("../../../manifests/common.yaml", import.meta.url),
+      "utf8",
+    );
+    const roles = parseAllDocuments(manifest)
+      .map((document) => document.toJS() as Role)
+      .filter(({ kind }) => kind === "Role" || kind === "ClusterRole");
+    const given = roles
+      .flatMap(({ rules }) => rules)
+      .flatMap(({ apiGroups, resources, verbs }) =>
+        apiGroups.flatMap((group) =>
+          resources.flatMap((resource) =>
+            verbs.map((verb) => `${verb} ${group === "" ? "" : `${group}/`}${resource}`),
+          ),
+        ),
+      );
+    const used = new Set(
+      (await keptRights(requests)).map(({ verb, resource }) => `${verb} ${resource}`),
+    );
+
+    // without the others there is nothing to look at: run make e2e-all
+    expect(used.size).toBeGreaterThan(0);
+    expect([...new Set(given)].filter((right) => !used.has(right) && !unused.has(right))).toEqual(
+      [],
+    );
+    // a reason for what is no right any more
+    expect([...unused.keys()].filter((right) => !given.includes(right))).toEqual([]);
+  },
+);

@@ -69,15 +69,12 @@ const laneOf = (test) => (alone.includes(nameOf(test)) ? "alone" : "cluster");
  * The files of one shard, such as "2/4". The shards take the files in turns, with these exceptions:
  * 1. `rights` judges the requests of the files that ran before it on the same machine, so it runs
  *    in every shard.
- * 2. `unused-rights` needs the requests of all files, so a run that contains it has no shards.
- * 3. The files that share a cluster stay together.
+ * 2. The files that share a cluster stay together.
  */
 function filesOfShard(tests, shard) {
   const [number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
   if (!(number >= 1 && number <= count))
     throw new Error(`E2E_SHARD is "${shard}"; give a value such as 2/4, the second of four shards`);
-  if (tests.some((test) => nameOf(test) === "unused-rights"))
-    throw new Error("unused-rights needs the requests of all files; run it without E2E_SHARD");
 
   const groupOf = (test) => (inARow.includes(nameOf(test)) ? inARow[0] : nameOf(test));
   // each shard gets its share of both lanes, because the files with a cluster take much longer

@@ -133,6 +133,8 @@ export interface StuckPg {
   readonly state: string;
   /** When it got this state: `2026-01-31T12:00:00.123456+0000`. */
   readonly last_change?: string;
+  /** The epoch of the OSD map that last changed its OSDs. */
+  readonly mapping_epoch?: number;
   /**
    * The OSDs that CRUSH has chosen for it, also those that have no copy yet. 2147483647 stands for
    * a chunk without an OSD.

@@ -1,6 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { createPoolScene, replicated, threeNodes } from "../../../test/support/pool-scene.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
+import { osdDump } from "../../ceph/commands/osd.ts";
 import { sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { ensurePool } from "../../pools/ensure-pool.ts";
 import { explainFault, formatFault } from "./explain.ts";
@@ -57,6 +58,29 @@ test("a pool with one OSD down is degraded, and with two it is inactive, which c
     expect.stringContaining("Clients cannot write to pool fast: osd.3 is full"),
   ]);
 });
+
+test.each([
+  ["peering", 2, 0],
+  ["remapped+peering", 59, 0],
+  ["peering", 61, 1],
+  ["down", 2, 1],
+])(
+  "a PG with an old time of change that is %s, %d s after it got other OSDs, counts as %d inactive",
+  async (state, seconds, count) => {
+    const { ceph } = await createScene();
+    const status = await clusterStatus(ceph);
+    const { epoch, modified } = await osdDump(ceph);
+    const pg = { pgid: "1.0", state, last_change: "1969-01-01T00:00:00Z", mapping_epoch: epoch };
+    const command: typeof ceph.command = async <T>(asked: Parameters<typeof ceph.command>[0]) =>
+      asked.prefix === "pg dump_stuck" ? ({ stuck_pg_stats: [pg] } as T) : ceph.command<T>(asked);
+    const pgmap = { ...status.pgmap, pgs_by_state: [{ state_name: state, count: 1 }] };
+    const now = Date.parse(modified) + seconds * 1000;
+
+    const { inactive } = await observeHealth({ ...ceph, command }, { ...status, pgmap }, now);
+
+    expect(inactive).toHaveLength(count);
+  },
+);
 
 test.each([
   ["peering", 0, [], []],

@@ -2,7 +2,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { sinceMgrChange } from "../../ceph/commands/mgr.ts";
-import { type OsdMap, osdDump } from "../../ceph/commands/osd.ts";
+import { type OsdMap, osdDump, osdMapTime } from "../../ceph/commands/osd.ts";
 import {
   longUncleanPgs,
   type StuckPg,
@@ -113,7 +113,8 @@ export async function observeInactive(
   const areActive = areAllActive(pgmap.pgs_by_state);
   if (areActive || !mgrmap.available) return { inactive: [], isUnknown: !areActive };
   try {
-    const stuck = (await unservedPgs(ceph, inactiveSeconds)).filter((pg) => !isOnItsWay(pg, now));
+    const late = (await unservedPgs(ceph, inactiveSeconds)).filter((pg) => !isOnItsWay(pg, now));
+    const stuck = await withoutNewlyMapped(ceph, late, now);
     // a new mgr calls each PG unknown until its OSD has reported
     const heard = stuck.filter(({ state }) => state !== "unknown");
     const awaitsReports = heard.length < stuck.length && osdmap.num_up_osds > 0;
@@ -132,4 +133,24 @@ export async function observeInactive(
  */
 function isOnItsWay({ state, last_change = "" }: StuckPg, now: number): boolean {
   return passing.test(state) && now - Date.parse(last_change) < passingSeconds * 1000;
+}
+
+/**
+ * Leaves out the PGs that peer with OSDs that they have only just got. The new primary of an idle PG
+ * reports the `last_change` of the peering before, so only the OSD map tells when this one began.
+ */
+async function withoutNewlyMapped(
+  ceph: Ceph,
+  pgs: readonly StuckPg[],
+  now: number,
+): Promise<readonly StuckPg[]> {
+  const isPeering = ({ state }: StuckPg) => state.includes("peering");
+  const epochs = new Set(pgs.filter(isPeering).flatMap((pg) => pg.mapping_epoch ?? []));
+  const recent = new Set<number | undefined>();
+  for (const epoch of [...epochs].sort((a, b) => b - a)) {
+    const mappedAt = await osdMapTime(ceph, epoch);
+    if (mappedAt === undefined || now - mappedAt >= passingSeconds * 1000) break;
+    recent.add(epoch);
+  }
+  return pgs.filter((pg) => !(isPeering(pg) && recent.has(pg.mapping_epoch)));
 }

@@ -92,6 +92,38 @@ test("if all disks are throttled, status says so and blames none", async () => {
   }
 }, 300_000);
 
+test("status names a disk that needs seconds in nine of ten looks, also while PGs split", async () => {
+  const [disk] = await readDisks();
+  if (disk === undefined) throw new Error("the cluster has no OSD");
+  await throttle(disk, 10);
+  try {
+    await shell(`rados -p ${loadPool} bench 600 write -b 131072 -t 64 >/dev/null 2>&1 </dev/null &
+      echo $! >/tmp/bench.pid
+      ceph osd pool set ${loadPool} pg_num 32`);
+    await eventually("a write takes seconds", async () =>
+      expect((await readDisks())[0]?.latencyMs).toBeGreaterThan(3000),
+    );
+
+    const looks: string[] = [];
+    while (looks.length < 10) {
+      const [status] = await Promise.all([readStatus(), rest(3000)]);
+      looks.push(diskProblemsIn(status)[0]?.evidence.join("; ") ?? "no disk");
+      process.stdout.write(`${status.state}: ${looks.at(-1)}\n`);
+    }
+
+    const naming = looks.filter((look) => look.startsWith(`osd.${disk.osd}:`));
+    expect(naming.length).toBeGreaterThanOrEqual(9);
+  } finally {
+    await throttle(disk, "max");
+    await shell("kill $(cat /tmp/bench.pid)");
+  }
+  const isOver = async () => {
+    expect(await pgStates()).toBe("active+clean");
+    expect(diskProblemsIn(await readStatus())).toEqual([]);
+  };
+  await eventually("the disk is fast again", isOver, { seconds: 180 });
+}, 500_000);
+
 test("status blames no disk while one OSD recovers", async () => {
   await shell(`ceph osd set noup; ceph osd down 0
     rados -p ${loadPool} bench 60 write -b 65536 --max-objects 3000 --no-cleanup

@@ -122,7 +122,7 @@ function boostDocument(address, term) {
   if (address.includes("/reference/")) return term.includes("_") ? 1 : 0.6;
   // the index of the manual, the contents of its folders and its limits touch every topic
   if (/\/(?:(?:limits|operating|disks|troubleshooting)\.html)?#/.test(address)) return 0.6;
-  return /\/(?:design\/|controllers\/|repository\/|upgrades\.html)/.test(address) ? 0.4 : 1;
+  return /\/(?:design\/|controllers\/|repository\/|operate\/upgrades\.html)/.test(address) ? 0.4 : 1;
 }
 
 /** The settings of MiniSearch. A section need not have all words of a search; more rank higher. */

@@ -7,4 +7,6 @@ metadata:
 spec:
   server:
     active: 1
+    # the server keeps the address of its Service, also in a cluster on the host network
+    hostNetwork: false
     logLevel: NIV_EVENT

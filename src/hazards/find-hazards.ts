@@ -6,6 +6,7 @@ import { clusterRules } from "./cluster-rules.ts";
 import { deviceRules } from "./device-rules.ts";
 import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
 import { minSizeRules } from "./min-size-rules.ts";
+import { nfsRules } from "./nfs-rules.ts";
 import { nodeRules } from "./node-rules.ts";
 import { overrideRules } from "./override-rules.ts";
 import { poolRules } from "./pool-rules.ts";
@@ -26,6 +27,7 @@ export const hazardRules = {
   ...spaceRules,
   ...poolRules,
   ...minSizeRules,
+  ...nfsRules,
   ...classRules,
 } as const;
 

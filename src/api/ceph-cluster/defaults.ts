@@ -332,12 +332,17 @@ function monitoringOf(
   };
 }
 
+/** Whether a CephCluster with this `network` runs its daemons on the host network. */
+export function usesHostNetwork(network: CephClusterSpec["network"]): boolean {
+  return network?.hostNetwork === true || network?.provider === "host";
+}
+
 function networkOf(network: NonNullable<CephClusterSpec["network"]>): NormalizedNetwork {
   const { encryption, compression, requireMsgr2 } = network.connections ?? {};
   const isEncrypted = encryption?.enabled ?? false;
   const isCompressed = compression?.enabled ?? false;
   return {
-    hostNetwork: network.hostNetwork === true || network.provider === "host",
+    hostNetwork: usesHostNetwork(network),
     ipFamily: network.ipFamily ?? "IPv4",
     dualStack: network.dualStack ?? false,
     requiresMsgr2: requireMsgr2 === true || isEncrypted || isCompressed,

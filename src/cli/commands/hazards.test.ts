@@ -7,6 +7,7 @@ import { stretchMons, stretchZones, zoneLabel } from "../../../test/support/stre
 import { createTestWorld, type TestWorldOptions } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -149,6 +150,10 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     start: { devices: { node1: ["sdb", "sdc", "sdd"] } },
     ...pool({ replicated: { size: 3 }, parameters: { min_size: "1" } }),
   },
+  NfsAddressCanChange: {
+    start: { spec: { network: { provider: "host" } } },
+    object: [CephNFS, objectOf(CephNFS, "share", { server: { active: 1 } })],
+  },
   ClassLacksParameter: rbdClass({}),
   ImageFeaturesRefused: rbdClass({ ...secretsOf("rbd"), imageFeatures: "layering,fast-diff" }),
   ClassNamesWrongSecret: rbdClass(secretsOf("cephfs")),
@@ -188,7 +193,11 @@ async function sceneOf(code: HazardCode) {
       .findings;
   };
   const ofOperator = async () => {
-    const children = [...(await kube.list(CephBlockPool)), ...(await kube.list(CephObjectStore))];
+    const children = [
+      ...(await kube.list(CephBlockPool)),
+      ...(await kube.list(CephObjectStore)),
+      ...(await kube.list(CephNFS)),
+    ];
     return [await world.cluster(), ...children]
       .flatMap(({ status }) => status?.conditions?.map(({ message }) => message) ?? [])
       .join("\n");

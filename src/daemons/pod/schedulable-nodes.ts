@@ -53,6 +53,23 @@ export function matchesAffinity(node: Node, affinity: Affinity | undefined): boo
   });
 }
 
+/**
+ * The only nodes that a required node affinity allows, by their names or hostname labels. Undefined
+ * if it may allow a node that it does not name.
+ */
+export function namedNodes(nodeAffinity: Affinity["nodeAffinity"]): string[] | undefined {
+  const terms = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const lists = terms?.map(nodesOfTerm);
+  if (!lists?.every((names) => names !== undefined)) return undefined;
+  return [...new Set(lists.flat())];
+}
+
+function nodesOfTerm({ matchExpressions, matchFields }: NodeSelectorTerm): string[] | undefined {
+  const listsNodes = ({ key, operator }: Requirement) =>
+    operator === "In" && ["kubernetes.io/hostname", "metadata.name"].includes(key);
+  return (matchFields?.find(listsNodes) ?? matchExpressions?.find(listsNodes))?.values;
+}
+
 function matches(value: string | undefined, { operator, values }: Requirement): boolean {
   switch (operator) {
     case "In":

@@ -95,6 +95,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Export a directory": "test/e2e/long/task-pages.test.ts",
     "Mount it": "test/e2e/csi/volume-kinds.test.ts",
     "Use it without a mount": "test/e2e/long/task-pages.test.ts",
+    "A server on the host network": "test/e2e/csi/moving-mounts.test.ts",
     "Claim volumes over NFS": "test/e2e/csi/volume-kinds.test.ts",
     "Remove it": "test/e2e/long/task-pages.test.ts",
   },
@@ -138,6 +139,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/storage/volumes.md": {
     "Resize a PVC": "test/e2e/database/chapters/replace-disk.ts",
+    "Disks of virtual machines": "test/e2e/csi/moving-mounts.test.ts",
     "Encrypted volumes": "test/e2e/csi/volume-kinds.test.ts",
   },
   "docs/start/with-rook.md": {

@@ -136,7 +136,7 @@ export function rgwDeployment(
         serviceAccountName: "rook-ceph-rgw",
         automountServiceAccountToken: true,
       }),
-      // 25 s for its clients, and 30 s in which Ceph 20 ends its background work; the others wait
+      // 25 s for its clients, and 30 s in which Ceph 20 may end its background work; the others wait
       // for an RGW that was killed
       terminationGracePeriodSeconds: 60,
     },

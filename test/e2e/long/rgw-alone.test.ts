@@ -8,6 +8,7 @@ import { getTopic, setTopic } from "../../../src/ceph/gateway/topics.ts";
 import { createUser, getUser, keysOf, putKey } from "../../../src/ceph/gateway/users.ts";
 import { elementsOf, parseXml } from "../../../src/ceph/gateway/xml.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
+import rgwScript from "../../../src/kinds/ceph-object-store/rgw.sh";
 import type { Act } from "../../../src/reconcile/pass/pass.ts";
 import { findKeyRoute } from "../../../src/rgw/given-keys.ts";
 import { revokeKeys, revokeReturningKeys } from "../../../src/rgw/store-users.ts";
@@ -16,6 +17,24 @@ import { bucketContract } from "../../contract/guards/buckets.ts";
 import { bucketWithRules } from "../../contract/lifecycle.ts";
 import { testClaims } from "../support/claims-alone.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
+
+/** Starts a second RGW with the script in $1, and ends it during an upload that takes 8 s. */
+const endDuringUpload = `
+  export POD_NAME=second RGW_FRONTENDS='beast endpoint=127.0.0.1:8081'
+  bash -c "$1" rgw --foreground -n client.admin -k /etc/ceph/ceph.client.admin.keyring --rgw-thread-pool-size=16 --rgw-graceful-stop=true >&2 &
+  script=$!
+  curl --silent --retry 120 --retry-delay 1 --retry-connrefused http://127.0.0.1:8081 >&2
+  count() { echo "RGWs: $(rados -p alone.rgw.control listwatchers notify.7 | wc -l)"; }
+  count
+  grep -hsx rgw_reshard /proc/[0-9]*/task/*/comm | uniq
+  head -c 800000 /dev/urandom >/tmp/slow
+  curl --silent --write-out 'upload: %{http_code}\\n' --limit-rate 100k --upload-file /tmp/slow --aws-sigv4 aws:amz:alone:s3 \\
+    --user admin:admin-secret --header x-amz-content-sha256:UNSIGNED-PAYLOAD --header Expect:100-continue \\
+    --dump-header /tmp/headers http://127.0.0.1:8081/ending/slow &
+  until [ -s /tmp/headers ]; do kill -0 $! || exit; sleep 0.1; done
+  kill $script
+  wait
+  count`;
 
 describe.each([
   ["sid", 20],
@@ -30,6 +49,17 @@ describe.each([
   testGateway(() => alone, major);
   testClaims(() => alone);
   bucketContract(() => alone);
+
+  // earlier releases do not finish their requests, so their Pods wait for the clients first
+  if (major >= 20) {
+    test("has finished its requests and left the other RGWs when its script ends it", async () => {
+      await createBucket(alone.ceph, alone.gateway, "ending");
+
+      const printed = await alone.exec("bash", "-c", endDuringUpload, "test", rgwScript);
+
+      expect(printed).toBe("RGWs: 2\nrgw_reshard\nupload: 200\nRGWs: 1\n");
+    });
+  }
 
   test("logs a key that Admin Ops sets, and none that radosgw-admin sets", async () => {
     const { ceph, gateway, exec } = alone;

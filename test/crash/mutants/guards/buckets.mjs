@@ -378,4 +378,13 @@ export const mutants = [
     test: "src/kinds/object-bucket-claim/sharing.test.ts",
     named: "never denied to the owner",
   },
+  {
+    name: "rgw-killed-during-requests",
+    what: "an RGW that ends is killed although nothing shows that it has finished its requests",
+    file: "src/kinds/ceph-object-store/rgw.sh",
+    find: "if ! has_reshard_thread; then",
+    put: "if false; then",
+    test: "src/kinds/ceph-object-store/rgw-script.test.ts",
+    named: "never killed",
+  },
 ];

@@ -8,6 +8,7 @@ import mirrorSh from "../../../src/daemons/pod/mirror.sh";
 import openFilesSh from "../../../src/daemons/pod/open-files.sh";
 import ownAddressSh from "../../../src/daemons/pod/own-address.sh";
 import rotateLogsSh from "../../../src/kinds/ceph-cluster/agents/rotate-logs.sh";
+import handOverPy from "../../../src/kinds/ceph-cluster/mgr/hand-over.py";
 import mgrSh from "../../../src/kinds/ceph-cluster/mgr/mgr.sh";
 import bindMsgr2Sh from "../../../src/kinds/ceph-cluster/mon/pod/bind-msgr2.sh";
 import leaveLastSh from "../../../src/kinds/ceph-cluster/mon/pod/leave-last.sh";
@@ -30,6 +31,7 @@ export const scripts = {
   "open-files.sh": openFilesSh,
   "own-address.sh": ownAddressSh,
   "rotate-logs.sh": rotateLogsSh,
+  "hand-over.py": handOverPy,
   "mgr.sh": mgrSh,
   "bind-msgr2.sh": bindMsgr2Sh,
   "leave-last.sh": leaveLastSh,

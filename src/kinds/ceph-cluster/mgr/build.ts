@@ -17,6 +17,7 @@ import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { settingsOf, userMetadata } from "../pods/component-settings.ts";
 import { mgrType } from "../pods/daemon-types.ts";
 import { placementOf } from "../pods/placement.ts";
+import handOverScript from "./hand-over.py";
 import mgrScript from "./mgr.sh";
 
 /** The label by which the mgr Services select the active mgr. */
@@ -104,7 +105,7 @@ export function mgrDeployment(
       ],
       env: [
         { name: "MGR_ID", value: id },
-        ...(spec.mgr.count > 1 ? [{ name: "HAS_PEERS", value: "true" }] : []),
+        ...(spec.mgr.count > 1 ? [{ name: "HAND_OVER", value: handOverScript }] : []),
         {
           name: "CEPH_ARGS",
           value: "--mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring",

@@ -1,19 +1,15 @@
 # Creates the mgr's folders, then runs the mgr. Arguments: those of ceph-mgr.
-# Environment: MGR_ID, CEPH_ARGS with the mons and the keyring, and HAS_PEERS if the spec has several mgrs.
+# Environment: MGR_ID, CEPH_ARGS with the mons and the keyring, and HAND_OVER with hand-over.py if the spec has several mgrs.
 set -eu
 denied=$(install -d -o ceph -g ceph "/var/lib/ceph/mgr/ceph-$MGR_ID" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || { echo "$denied" | tee /tmp/termination-log >&2; exit 1; }
-[ -n "${HAS_PEERS:-}" ] || exec ceph-mgr "$@"
-
-# with the mgr's name, the command would also take the path of the mgr's admin socket
-ask() { timeout --kill-after=1 5 ceph "--name=mgr.$MGR_ID" --admin-socket= --format=json "$@"; }
+[ -n "${HAND_OVER:-}" ] || exec ceph-mgr "$@"
 
 # A mgr ends without telling the mons, which then wait up to 30 s for the active one. So does an MDS that takes over meanwhile, because
 # that mgr is one of its clients. The mgr ends first, because a running one would come back as a standby.
 hand_over() {
   set +e
   kill $!
-  roles=$(ask mgr stat)
-  if [[ $roles =~ \"active_name\":\ *\"$MGR_ID\" && $roles =~ \"num_standby\":\ *[1-9] ]]; then ask mgr fail "$MGR_ID"; fi
+  timeout --kill-after=1 10 python3 -c "$HAND_OVER" "$MGR_ID"
   exit 0
 }
 

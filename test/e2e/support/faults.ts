@@ -94,7 +94,8 @@ function runningContainer(selector: string, pick: number) {
   return eventually(`a container of ${selector} runs`, attempt, { seconds: 360 });
 }
 
-function killOperator(pick: number): Promise<Injected> {
+/** Kills all processes of the operator; its kubelet starts it again. */
+export function killOperator(pick = 0): Promise<Injected> {
   return eventually("the operator is killed", async () => {
     const { pod, node, id } = await runningContainer("app=rook-ceph-operator", pick);
     await testCluster.killContainer(node, id);

@@ -3,6 +3,7 @@ import { peerFsid, peerKeyAt, peerSecret } from "../../../test/kinds/ceph-rbd-mi
 import { createScene } from "../../../test/support/kind-scene.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephError } from "../../ceph/ceph-error.ts";
 import { mirrorInfo, setMirrorMode } from "../../ceph/commands/rbd-mirror.ts";
 import { Secret } from "../../kube/index.ts";
 
@@ -269,6 +270,36 @@ test("a peer does not get the key of another user", async () => {
     message: expect.stringContaining("client.other"),
   });
   expect((await info()).peers).toEqual(peers);
+});
+
+describe("after a cluster was built anew", () => {
+  test("the other cluster keeps its former peer, and names it and its removal", async () => {
+    const { setPool, setSecret, info } = await poolScene();
+    await setSecret();
+    await setPool(withPeer);
+    const { peers } = await info();
+    await setSecret({ fsid: peerFsid.replaceAll("1", "9"), key: peerKeyAt(2000) });
+
+    const ready = await setPool(withPeer);
+
+    expect(ready?.reason).toBe("PeerRefused");
+    expect(ready?.message).toContain(`has the peer ${peerFsid}`);
+    expect(ready?.message).toMatch(
+      new RegExp(`first promote .* rbd mirror pool peer remove images ${peers[0]?.uuid}`),
+    );
+    expect((await info()).peers).toEqual(peers);
+  });
+
+  test("the new cluster points to the former peer of the other one", async () => {
+    const { world, setPool, setSecret } = await poolScene();
+    world.ceph.surround(async ({ prefix }, run) => {
+      if (prefix !== "rbd mirror peer import") return run();
+      throw new CephError("EINVAL", prefix, "error importing bootstrap token");
+    });
+    await setSecret();
+
+    expect((await setPool(withPeer))?.message).toContain("other cluster still has a former peer");
+  });
 });
 
 describe("a peer that has only copied from here", () => {

@@ -27,6 +27,15 @@ export type MirroringFact =
       readonly code: string;
       readonly words: string;
     }
+  /** The pool has the peer `site`, which is not the cluster of the Secret. */
+  | {
+      readonly type: "otherPeer";
+      readonly secret: string;
+      readonly pool: string;
+      readonly site: string;
+      readonly uuid: string;
+    }
+  | { readonly type: "importInvalid"; readonly secret: string; readonly pool: string }
   | { readonly type: "waits" | "refused"; readonly words: string }
   | { readonly type: "noMgr" | "justEnabled" }
   | { readonly type: "module"; readonly module: string; readonly why: string | undefined }
@@ -66,6 +75,10 @@ export function explainMirroring(fact: MirroringFact): string {
       return `The cluster of Secret ${fact.secret} does not answer at ${fact.monHost}; check that its mons and other daemons can be reached from here`;
     case "peerRefuses":
       return `Ceph cannot add the peer of Secret ${fact.secret}: ${peerCauses[fact.code] ?? fact.words} (${fact.code})`;
+    case "otherPeer":
+      return `Ceph cannot add the peer of Secret ${fact.secret}, because pool ${fact.pool} has the peer ${visible(fact.site)}. If that cluster is lost for good, first promote every image here, or Ceph deletes it; then run: rbd mirror pool peer remove ${shellWord(fact.pool)} ${fact.uuid}`;
+    case "importInvalid":
+      return `Ceph cannot add the peer of Secret ${fact.secret} (EINVAL); check whether pool ${fact.pool} of the other cluster still has a former peer`;
     case "peerOnlyCopies":
       return `Ceph has accepted the token of Secret ${fact.secret}, but lists no peer from which it copies; see rbd mirror pool info --all`;
     case "tokenTaken":
@@ -144,15 +157,25 @@ export function explainTrouble(
       help: "check that the other cluster runs and can be reached, and that the source takes the scheduled snapshots",
     };
   }
+  if (trouble.type === "stopped")
+    return {
+      predicate: `has stopped for ${counted(trouble.count, "image")}`,
+      detail: "neither cluster copies from the other",
+      help: "after a forced promotion, an image is primary in both until you replace the old one (docs/sites/fail-over.md#the-first-site-returns)",
+    };
   const { type, health, daemonHealth, imageHealth, states } = trouble;
   const images = states.map(([state, count]) => `${count} ${state}`).join(", ");
+  // an image is unknown if the daemon of either site does not report on it
+  const forImages = states.some(([state]) => state === "unknown")
+    ? "check that the other cluster runs, with its CephRBDMirror, and can be reached; rbd mirror pool status --verbose names the images"
+    : "rbd mirror pool status --verbose names the images and their errors, in the cluster that receives them";
   return {
     predicate: `has the health ${health}`,
     detail: `daemons: ${daemonHealth}, images: ${images || imageHealth}`,
     help:
       type === "daemons"
         ? "a cluster that receives images needs a CephRBDMirror that reaches the other's mons and OSDs, and its peer's token"
-        : "rbd mirror pool status --verbose names the images and their errors, in the cluster that receives them",
+        : forImages,
   };
 }
 

@@ -8,7 +8,7 @@ import {
 } from "../../ceph/commands/rbd-mirror.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
-import { explainMirroring } from "./explain.ts";
+import { explainMirroring, type MirroringFact } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 import {
   outdatedToken,
@@ -64,11 +64,11 @@ export async function ensurePeer(
   if (direction !== "rx-tx" && direction !== "rx-only")
     return unusableSecret(secret.name, { type: "direction", value: direction });
   const peer = peerOfToken(peers, secret.fields);
-  if (peer === undefined)
-    return (
-      (await tryImport(secret, () => importMirrorPeer(ceph, pool, secret.token, direction))) ??
-      receive(ceph, pool, secret)
-    );
+  if (peer === undefined) {
+    const send = () => importMirrorPeer(ceph, pool, secret.token, direction);
+    const refusal = await tryImport(secret, send, whyInvalid(pool, peers, secret));
+    return refusal ?? receive(ceph, pool, secret);
+  }
   const user = `client.${secret.fields.client_id}`;
   if (peer.client_name !== user)
     return unusableSecret(secret.name, { type: "otherUser", user, present: peer.client_name });
@@ -77,6 +77,20 @@ export async function ensurePeer(
   if (peer.access.key !== key || peer.access.mon_host !== mon_host)
     await setPeerAccess(ceph, pool, peer.uuid, { mon_host, key });
   return done;
+}
+
+/**
+ * Ceph refuses an import if the pool has another peer, in this cluster or in that of the token. A
+ * cluster that was built anew is another peer, because it has another fsid.
+ */
+function whyInvalid(
+  pool: string,
+  peers: readonly MirrorPeer[],
+  { name: secret, fields }: PeerSecret<"client_id">,
+): MirroringFact {
+  const other = peers.find(({ site_name }) => site_name !== fields.fsid);
+  if (other === undefined) return { type: "importInvalid", secret, pool };
+  return { type: "otherPeer", secret, pool, site: other.site_name, uuid: other.uuid };
 }
 
 /**

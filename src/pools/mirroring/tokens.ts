@@ -8,7 +8,7 @@ import { blocked, recheck, type StepOutcome, waiting } from "../../reconcile/pas
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
 import { base64, parseJson } from "../../text.ts";
-import { explainMirroring, type SecretFlaw } from "./explain.ts";
+import { explainMirroring, type MirroringFact, type SecretFlaw } from "./explain.ts";
 import type { MirroringReason } from "./reasons.ts";
 
 // A bootstrap token is JSON in base64, with the addresses of a cluster's mons and a key.
@@ -93,11 +93,12 @@ export function outdatedToken(
 
 /**
  * Runs the command that adds the peer of a Secret; returns the outcome if the peer is silent or
- * refuses.
+ * refuses. `ifInvalid` explains `EINVAL`, for which librbd gives no cause.
  */
 export async function tryImport(
   { name: secret, fields }: PeerSecret<never>,
   send: () => Promise<void>,
+  ifInvalid?: MirroringFact,
 ): Promise<StepOutcome<MirroringReason> | undefined> {
   try {
     await send();
@@ -111,6 +112,8 @@ export async function tryImport(
         explainMirroring({ type: "peerSilent", secret, monHost: fields.mon_host }),
         recheck.repair,
       );
+    if (error.code === "EINVAL" && ifInvalid !== undefined)
+      return blocked("PeerRefused", explainMirroring(ifInvalid), recheck.repair);
     return blocked(
       "PeerRefused",
       explainMirroring({ type: "peerRefuses", secret, code: error.code, words: error.words }),

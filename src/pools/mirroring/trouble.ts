@@ -26,6 +26,8 @@ interface LateImages {
 /** What is wrong with the mirroring of a pool or RADOS namespace. `syncing` ends by itself. */
 export type MirroringTrouble =
   | ({ readonly type: "late" } & LateImages)
+  /** Neither site copies these images. */
+  | { readonly type: "stopped"; readonly count: number }
   | {
       readonly type: "daemons" | "images" | "syncing";
       readonly health: string;
@@ -47,7 +49,11 @@ export function mirroringTrouble(status: object = {}): MirroringTrouble | undefi
   const { mirroringStatus: { summary = {}, lateImages } = {}, mirroringInfo }: Reported = status;
   const { health, daemon_health: daemonHealth, image_health: imageHealth } = summary;
   const late = lateImages && ({ type: "late", ...lateImages } as const);
-  if (health !== "WARNING" && health !== "ERROR") return late;
+  // Ceph counts an image as replaying in both sites if one of them copies it. An image that is
+  // primary in both counts as stopped, and Ceph calls that OK.
+  const stopped = summary.states?.["stopped"] ?? 0;
+  const despiteHealth = stopped > 0 ? ({ type: "stopped", count: stopped } as const) : late;
+  if (health !== "WARNING" && health !== "ERROR") return despiteHealth;
   const states = Object.entries(summary.states ?? {}).filter(
     ([state, count]) => count > 0 && state !== "replaying" && state !== "stopped",
   );
@@ -55,9 +61,11 @@ export function mirroringTrouble(status: object = {}): MirroringTrouble | undefi
   // A cluster that only sends needs no daemon. A namespace has no peers, so its pool reports this.
   const receives = mirroringInfo?.peers?.some(({ direction }) => direction !== "tx-only") ?? true;
   if (receives && daemonHealth !== "OK") return { type: "daemons", ...facts };
-  if (imageHealth === "OK") return late;
+  if (imageHealth === "OK") return despiteHealth;
   const isPassing = states.length > 0 && states.every(([state]) => passingStates.includes(state));
-  return isPassing ? (late ?? { type: "syncing", ...facts }) : { type: "images", ...facts };
+  return isPassing
+    ? (despiteHealth ?? { type: "syncing", ...facts })
+    : { type: "images", ...facts };
 }
 
 /** Whether a failover would lose more than the schedule allows, until a user acts. */

@@ -114,7 +114,7 @@ export const catalog = {
     },
     MirroringUnwell: {
       meaning:
-        "Ceph reports that the mirroring of a pool or RADOS namespace is not well, or Jackdaw has found a copy that is far older than its schedule. While images only sync, this is a note.",
+        "Ceph reports that the mirroring of a pool or RADOS namespace is not well, or Jackdaw has found a copy that is far older than its schedule, or an image that neither cluster copies. While images only sync, this is a note.",
       remedy:
         "Check the CephRBDMirror of the cluster that receives the images, and its connection to the source.",
     },

@@ -67,6 +67,8 @@ const noDaemon = { name: "another-pool" };
 test.each<[string, Given, string]>([
   ["images in split-brain", { states: { error: 3 } }, "3 error"],
   ["a daemon that cannot reach its peer", { report: { callouts } }, "daemons: ERROR"],
+  ["an image that is primary in both sites", { states: { stopped: 1 } }, "neither cluster copies"],
+  ["such an image beside a new one", { states: { stopped: 1, syncing: 1 } }, "neither cluster"],
   ["no daemon", { states: {}, report: noDaemon }, "daemons: WARNING"],
   ["an old copy that still replays", { ageHours: 3 }, "writes to disk"],
   [
@@ -98,6 +100,12 @@ test.each<[string, Given, number]>([
     messages: expect.not.stringContaining("RBD mirroring"),
     gauge,
   });
+});
+
+test("images on which the other site no longer reports point to that site", async () => {
+  const { messages } = await mirroredPool({ states: { unknown: 2 } });
+
+  expect(messages).toContain("2 unknown); check that the other cluster runs");
 });
 
 test("the copies of file systems and zones are listed as not checked", async () => {

@@ -31,6 +31,7 @@ const files: readonly (readonly [file: string, namespace: string])[] = [
   ["manifests/snapshot-classes.yaml", "rook-ceph"],
   ["manifests/optional-classes/encrypted.yaml", "rook-ceph"],
   ["manifests/optional-classes/virtual-machines.yaml", "rook-ceph"],
+  ["manifests/optional-classes/mirrored.yaml", "rook-ceph"],
   ["test/charts/expected/defaults.yaml", "rook-ceph"],
   ["test/charts/expected/all-values.yaml", "storage"],
 ];

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { omapKeys } from "../../../src/ceph/commands/object.ts";
 import {
   endMirrorMode,
@@ -9,12 +10,18 @@ import {
   removeMirrorPeer,
 } from "../../../src/ceph/commands/rbd-mirror.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
+import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
 import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
-import { lateImages } from "../../../src/pools/mirroring/summary.ts";
 import type { PeerSecret } from "../../../src/pools/mirroring/tokens.ts";
 import type { Act, ChildWorld } from "../../../src/reconcile/pass/pass.ts";
+import { decideChecked } from "../../support/decide-checked.ts";
+import { namespace, statusScene } from "../../support/status-scene.ts";
+import { keyOf } from "../../support/store-objects.ts";
+import { createTestWorld } from "../../support/test-world.ts";
+import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
 import { eventually } from "../support/eventually.ts";
+import { commandsOf } from "../support/reader.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
 /** A pool in the mode pool with one mirrored image, and a peer that only copies from here. */
@@ -116,6 +123,23 @@ b rbd mirror pool peer bootstrap import --direction rx-only images /tmp/token
 ceph config-key set token "$(b rbd mirror pool peer bootstrap create images | base64 -d)"
 for run in env b; do $run rbd-mirror -n client.admin --rbd-mirror-pool-replayers-refresh-interval=2; done`;
 
+/** Runs the operator's step for the token in the config-key `token`. */
+async function addPeer(ceph: Ceph) {
+  const fields = await ceph.command<PeerSecret<"client_id">["fields"]>({
+    prefix: "config-key get",
+    key: "token",
+  });
+  const secret = {
+    name: "peer",
+    fields,
+    token: btoa(JSON.stringify(fields)),
+    valueOf: () => undefined,
+  };
+  const world = { ceph: { status: {} } } as ChildWorld;
+  const { peers } = await mirrorInfo(ceph, place);
+  return ensurePeer(world, { ceph } as Act, { ...place, peers }, secret);
+}
+
 describe("the source of one-way mirroring between two clusters", () => {
   let alone: RgwAlone;
   beforeAll(async () => {
@@ -133,21 +157,8 @@ describe("the source of one-way mirroring between two clusters", () => {
         seconds: 90,
       },
     );
-    const fields = await ceph.command<PeerSecret<"client_id">["fields"]>({
-      prefix: "config-key get",
-      key: "token",
-    });
-    const secret = {
-      name: "peer",
-      fields,
-      token: btoa(JSON.stringify(fields)),
-      valueOf: () => undefined,
-    };
-    const world = { ceph: { status: {} } } as ChildWorld;
 
-    expect(
-      await ensurePeer(world, { ceph } as Act, { ...place, peers: await peers() }, secret),
-    ).toEqual({ state: "done" });
+    expect(await addPeer(ceph)).toEqual({ state: "done" });
 
     expect(await peers()).toMatchObject([
       { direction: "rx-tx", client_name: "client.rbd-mirror-peer" },
@@ -172,6 +183,32 @@ rbd mirror pool peer bootstrap import --direction rx-only images /tmp/token
 rbd mirror snapshot schedule add --pool images 1m
 rbd-mirror -n client.admin`;
 
+/**
+ * What the pool's status and `jackdaw status` say at the time `now`. The cluster is simulated, but
+ * the real Ceph answers every command about mirroring.
+ */
+async function reportsAt(now: number, real: Ceph) {
+  const saved = (await statusScene()).world.save();
+  const world = await createTestWorld({ devices: {}, from: { ...saved, now } });
+  const { kube, ceph, clock } = world;
+  ceph.surround((command, run, { options }) =>
+    /^rbd mirror |^service status$/.test(command.prefix) ? real.command(command, options) : run(),
+  );
+  const mirroring = {
+    enabled: true,
+    mode: "image",
+    snapshotSchedules: [{ interval: "1m" }],
+  } as const;
+  await kube.mergePatch(CephBlockPool, keyOf("images"), { spec: { mirroring } });
+  await clock.advance(100);
+  await world.reconcile(keyOf(namespace));
+  await world.reconcileOthers();
+  const { state, problems } = decideChecked(
+    await observe({ kube, connector: ceph, clock, namespace }),
+  );
+  return { state, problems, ready: await world.conditionOf(CephBlockPool, "images", "Ready") };
+}
+
 describe("the copy of an idle image", () => {
   let alone: RgwAlone;
   beforeAll(async () => {
@@ -190,12 +227,132 @@ describe("the copy of an idle image", () => {
     const first = await copiedAfter(0);
     await alone.exec("rbd", "--cluster", "b", "mirror", "image", "snapshot", "images/idle");
     const second = await copiedAfter(first);
-    expect(lateImages(await copies(), Date.now())).toEqual([]);
+    expect(await reportsAt(Date.now(), alone.ceph)).toMatchObject({
+      state: "healthy",
+      ready: { message: "Everything matches the spec" },
+    });
 
     // the daemon reports every 30 s
     await alone.exec("bash", "-ec", "kill -9 $(cat /tmp/b-mon.pid /tmp/b-osd.pid); sleep 45");
 
     expect((await mirrorInfo(alone.ceph, place)).states).toEqual({ replaying: 1 });
-    expect(lateImages(await copies(), second + 13 * 60_000)).toEqual(["idle"]);
+    const loss = expect.stringContaining("would lose the latest writes to idle");
+    expect(await reportsAt(second + 13 * 60_000, alone.ceph)).toMatchObject({
+      problems: [{ code: "MirroringUnwell", severity: "warning", detail: loss }],
+      ready: { status: "True", message: loss },
+    });
+  }, 400_000);
+});
+
+/** It copies one object at a time, so that a transfer lasts long enough to be cut off. */
+const startDaemon =
+  "rbd-mirror -n client.admin --pid-file /tmp/mirror.pid --rbd-concurrent-management-ops=1 &>/dev/null";
+
+const poolAndDaemonOfB = `
+b ceph osd pool create images 1; b rbd pool init images; b rbd mirror pool enable images image
+ceph config-key set token "$(b rbd mirror pool peer bootstrap create images | base64 -d)"
+b rbd-mirror -n client.admin --pid-file /tmp/b-mirror.pid`;
+
+/** Both clusters have a daemon. The image `disk` of `b` has many small objects. */
+const bothWays = `
+printf '%s\\n' 'osd_pool_default_size = 1' 'osd_objectstore = memstore' >>/etc/ceph/ceph.conf
+ceph config set global osd_pool_default_size 1
+uuid=$(cat /proc/sys/kernel/random/uuid); ceph osd new "$uuid"; mkdir -p /var/lib/ceph/osd/ceph-0
+ceph auth get-or-create osd.0 mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *' -o /var/lib/ceph/osd/ceph-0/keyring
+ceph-osd -i 0 --mkfs --osd-uuid "$uuid"; ceph-osd -i 0
+${secondCluster}${poolAndDaemonOfB}
+ceph osd pool create images 1 --autoscale-mode=off; rbd pool init images; rbd mirror pool enable images image
+b rbd mirror pool peer bootstrap create images | rbd mirror pool peer bootstrap import images -
+b rbd create images/disk --size 16 --object-size 4K --image-feature layering,exclusive-lock,object-map,fast-diff
+b rbd bench --io-type write --io-total 256K images/disk
+b rbd create images/forgotten --size 4
+for name in disk forgotten; do b rbd mirror image enable images/$name snapshot; done
+${startDaemon}`;
+
+describe("a site that is lost during a transfer", () => {
+  const page = "docs/sites/fail-over.md";
+  const slowly = { seconds: 180, everyMs: 5000 };
+  const daemonsOfB = "$(cat /tmp/b-{osd,mon,mirror}.pid)";
+  let alone: CephAlone;
+  let copiedSum: string;
+  beforeAll(async () => {
+    alone = await startCephAlone("ceph-alone", "sid", bothWays);
+  }, 400_000);
+  afterAll(() => alone.stop());
+
+  const shell = (script: string) => alone.exec("bash", "-eo", "pipefail", "-c", script);
+  const sumOf = (image: string) => shell(`rbd export --no-progress ${image} - | sha256sum`);
+  const whenStatesAre = (states: object) => {
+    const check = async () => expect((await mirrorInfo(alone.ceph, place)).states).toEqual(states);
+    return eventually("the images have these states", check, slowly);
+  };
+
+  /** Runs a section without its lines for Kubernetes. The page's site-b is the first cluster. */
+  function follow(section: string): Promise<string> {
+    const commands = commandsOf(page, section)
+      .join("")
+      .replaceAll(/^kubectl .*/gm, "");
+    return shell(
+      `image=images/disk; rbd_b() { rbd "$@"; }\n${commands.replaceAll("mirrored", "images")}`,
+    );
+  }
+
+  async function expectWarning(words: string): Promise<void> {
+    expect(await reportsAt(Date.now(), alone.ceph)).toMatchObject({
+      problems: [{ code: "MirroringUnwell", severity: "warning" }],
+      ready: { status: "True", message: expect.stringContaining(words) },
+    });
+  }
+
+  test("causes a warning in the other site, long before the copy is late", async () => {
+    copiedSum = await sumOf("--cluster b images/disk");
+    await whenStatesAre({ replaying: 2 });
+    await shell("until rbd snap ls --all images/disk | grep '[0-9] copied'; do sleep 2; done");
+
+    await shell(`rbd --cluster b bench --io-type write --io-size 64K --io-total 16M images/disk
+      rbd --cluster b mirror image snapshot images/disk
+      until rbd snap ls --all images/disk | grep '[1-9]% copied'; do sleep 0.1; done
+      kill -STOP ${daemonsOfB}`);
+
+    await whenStatesAre({ unknown: 2 });
+    await expectWarning("check that the other cluster runs");
+  }, 500_000);
+
+  test("leaves its last complete snapshot in the saved image, and not in the promoted one", async () => {
+    await shell("kill -9 $(cat /tmp/mirror.pid)");
+    await follow("Stop the mirror daemon");
+
+    expect(await follow("Save a copy whose transfer was cut off")).toContain("saved as");
+    await follow("Promote the copy");
+
+    expect(await sumOf("images/disk-saved")).toBe(copiedSum);
+    // if a later Ceph keeps the data, the page must say so
+    expect(await sumOf("images/disk")).toBe(await shell("head -c 16M /dev/zero | sha256sum"));
+  });
+
+  test("causes a warning if it returns, while the image is primary in both sites", async () => {
+    await shell(`kill -CONT ${daemonsOfB}; ${startDaemon}`);
+
+    await whenStatesAre({ replaying: 1, stopped: 1 });
+    await expectWarning("has stopped for 1 image");
+  });
+
+  test("is paired again after it was built anew, which deletes the copies that are not primary", async () => {
+    await shell(`kill -9 ${daemonsOfB} $(cat /tmp/mirror.pid); rm -r /var/lib/ceph/*/b-* /tmp/b-*
+      { ${secondCluster.replace("3301", "3302")}${poolAndDaemonOfB}; } &>/dev/null`);
+    const [former] = (await mirrorInfo(alone.ceph, place)).peers;
+    expect(await addPeer(alone.ceph)).toMatchObject({
+      message: expect.stringContaining(`rbd mirror pool peer remove images ${former?.uuid}`),
+    });
+
+    await follow("Pair with a rebuilt site");
+    expect(await addPeer(alone.ceph)).toEqual({ state: "done" });
+    await shell(startDaemon);
+
+    const areEqual = async () => {
+      expect(await shell("rbd --cluster b ls images")).toBe("disk\n");
+      expect(await shell("rbd ls images")).toBe("disk\ndisk-saved\n");
+    };
+    await eventually("only the promoted image is in both sites", areEqual, slowly);
   }, 400_000);
 });

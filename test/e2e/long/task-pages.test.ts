@@ -129,7 +129,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   );
 
   test(
-    "an image is mirrored, fails over and back, and is promoted by force",
+    "an image is mirrored, and fails over and back",
     async () => {
       const page = "docs/sites/mirroring.md";
       const setUp = ["Create the pool in both clusters", "Exchange the tokens", "Mirror an image"];
@@ -154,11 +154,8 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
         expect(await kubectl(status)).toMatch(/^ {2}state: +up\+replaying/m);
       await eventually("the second site follows again", follows, { seconds: 180, everyMs: 5000 });
 
-      await follow(
-        page,
-        ["Status", "Fail over from a lost cluster", "Remove it"],
-        sites(namespace, second),
-      );
+      await follow(page, ["Status"], sites(namespace, second));
+      await follow(page, ["Remove it"], sites(second, namespace));
     },
     timeout,
   );

@@ -49,6 +49,8 @@ export class Life {
   readonly drains = new Map<string, OpenDrain>();
   /** When something last failed without warning. */
   failedAt = 0;
+  /** When a node last got a disk, which only the next inspection finds. */
+  diskAddedAt = 0;
   /** Until then, new Pods of mgrs do not become ready. */
   mgrsStartAt = 0;
   /** The changes of shape that have not ended; the first is under way. */
@@ -145,8 +147,8 @@ export class Life {
   }
 
   /**
-   * Lets time pass. If no drain is under way, what follows the first two hours of a day or more is
-   * skipped.
+   * Lets time pass. If no drain is under way, most of a day or more is skipped once the cluster has
+   * been calm for a while.
    */
   async live(ms: number): Promise<void> {
     const begun = this.now;
@@ -155,7 +157,7 @@ export class Life {
       const until = Math.min(end, this.#goAboutErrands());
       await this.#reconcileIfDue();
       const isSkipped =
-        this.now - Math.max(begun, this.#calm.since) >= 2 * hour &&
+        this.now - Math.max(begun, this.#calm.since) >= this.#calmMsBeforeSkip() &&
         until - this.now >= 6 * hour &&
         this.drains.size === 0;
       const before = this.now;
@@ -165,6 +167,17 @@ export class Life {
       this.watcher?.check(isSkipped ? 0 : this.now - before);
       await this.afterStep?.();
     }
+  }
+
+  /** A cluster at rest only repeats the hourly inspection of its disks, which costs many passes. */
+  #calmMsBeforeSkip(): number {
+    const isAtRest =
+      this.errandCount === 0 &&
+      this.cluster.status?.phase === "Ready" &&
+      this.world.ceph.dueAt() === undefined &&
+      this.now - this.diskAddedAt > 2 * hour &&
+      [...this.ceph.osds.values()].every(({ up }) => up);
+    return isAtRest ? 5 * minute : 2 * hour;
   }
 
   /** Returns when the next errand goes on, as far as that is known. */

@@ -29,12 +29,15 @@ export function watchNeeds(life: Life): Watcher {
   /** The OSDs that were up when they got a bad update. */
   const victims = new Set<number>();
   let osds = new Map(life.ceph.osds);
+  /** The pass that is under way when a shutdown begins cannot know of it. */
+  let wasShutDown = false;
   const watcher: Watcher = {
     enter: () => {
       watchFences(life.world.sim, life.world.clock, (violation) => broken.push(violation));
       life.world.sim.store.subscribe(({ kind }, { type, object, before }) => {
         if (
           kind === "Deployment" &&
+          wasShutDown &&
           life.isShutDown &&
           (type !== "modified" || object.metadata.generation !== before?.metadata.generation)
         )
@@ -65,6 +68,7 @@ export function watchNeeds(life: Life): Watcher {
       });
     },
     check: (ms) => {
+      wasShutDown = life.isShutDown;
       const purged = [...osds.values()].filter(
         ({ id, uuid, hostname }) =>
           life.ceph.osds.get(id)?.uuid !== uuid &&

@@ -69,6 +69,7 @@ function* addDisk(life: Life, name: string): Errand {
   if (name === life.leaving) return;
   const disks = (life.node(name).metadata.annotations?.[disksAnnotation] ?? "").split(" ");
   life.note(`${name} gets a disk`);
+  life.diskAddedAt = life.now;
   annotate(life, name, disksAnnotation, [...disks, diskOf(name, disks.length)].join(" "));
   yield 0;
 }
@@ -226,7 +227,7 @@ export async function livesThrough(run: Run): Promise<number> {
     }
     await life.live(7 * day);
     deleteDeadClaims(life);
-    await life.live(day);
+    if (life.deadDisks.size > 0) await life.live(day);
     const [lack] = lacksOf(life);
     if (lack !== undefined) throw new Error(`after a week of peace, ${lack}`);
   } catch (error) {

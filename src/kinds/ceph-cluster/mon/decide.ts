@@ -137,6 +137,8 @@ function decide(seen: ObservedMons): MonDecision {
   if (finish !== undefined) return finish;
 
   const [joiner] = joining.filter((mon) => !lost.includes(mon));
+  if (joiner !== undefined && serving.length >= wanted && blocksDrain(joiner))
+    return dismiss(seen, joiner);
   // a healthy mon that has to be replaced keeps running until its successor is in quorum
   const replaced =
     members.length === wanted + 1 && !(joiner && hasToGo(joiner))
@@ -186,6 +188,14 @@ function decide(seen: ObservedMons): MonDecision {
   if (begun !== undefined) return clearAway(seen, begun);
   const times = members.flatMap((mon) => lostAt(seen, mon) ?? []);
   return { type: "settled", ...(times.length === 0 ? {} : { lostAt: Math.min(...times) }) };
+}
+
+/**
+ * Whether the node of a new mon was cordoned before that mon could start. Its Pod uses up the mons'
+ * budget, so no drain could evict another mon.
+ */
+function blocksDrain(joiner: MonView): boolean {
+  return joiner.node === "cordoned" && !joiner.mayRun && !isHeldDown(joiner);
 }
 
 /** Whether the spec requests another network, another place for its data, or another node. */

@@ -12,7 +12,7 @@ import {
 } from "../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { Pod } from "../../../kube/kinds.ts";
+import { Deployment, Pod } from "../../../kube/kinds.ts";
 import { typedStore } from "../../../simkube/controllers/sim-kinds.ts";
 
 /** Passes run all the time while a mon starts, as watches would cause them. */
@@ -63,6 +63,23 @@ describe("a mon whose node is maintained", () => {
     await liveClosely(world);
 
     expect(await monsOf(world)).toEqual(allAre("abc", "2"));
+  });
+
+  test("can be evicted although its successor was about to start on that node", async () => {
+    const disruptionManagement = { managePodBudgets: true };
+    const world = await startWith(3, { disruptionManagement });
+    await world.kube.mergePatch(CephCluster, request, { spec: { network: { provider: "host" } } });
+    const hasSuccessor = async () => (await world.names(Deployment)).includes("rook-ceph-mon-d");
+    for (let pass = 0; pass < 200 && !(await hasSuccessor()); pass += 1) {
+      await world.clock.advance(1000);
+      await world.reconcile(request);
+    }
+    const drain = drainNode(world.sim.store, world.clock, "node1");
+    expect(await hasSuccessor()).toBe(true);
+    await live(world, 240);
+
+    expect(drain.isDone()).toBe(true);
+    expect(await hasSuccessor()).toBe(false);
   });
 
   test("is replaced if its drained node is still off after 21 minutes", async () => {

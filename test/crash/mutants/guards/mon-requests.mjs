@@ -54,6 +54,15 @@ export const mutants = [
     named: "needs its ports",
   },
   {
+    name: "mon-successor-blocks-drain",
+    what: "a new mon that cannot start on a cordoned node keeps the mons' budget used up",
+    file: "src/kinds/ceph-cluster/mon/decide.ts",
+    find: "&& blocksDrain(joiner)",
+    put: "&& false",
+    test: "src/kinds/ceph-cluster/mon/maintenance.test.ts",
+    named: "about to start",
+  },
+  {
     name: "mon-request-without-place",
     what: "a mon leaves first, although its node takes no successor",
     file: "src/kinds/ceph-cluster/mon/placement/place.ts",

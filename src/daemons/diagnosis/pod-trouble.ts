@@ -332,14 +332,16 @@ function schedulingDetail(message: string, pod: Pod): string {
 export const isPodInTheWay = (message: string): boolean =>
   /anti-affinity rules|free ports/.test(message);
 
+/** Whether the scheduler's message says that a node has no room for this Pod. */
+export const lacksRoom = (message: string): boolean => /Insufficient|Too many pods/.test(message);
+
 function schedulingHelp(
   message: string,
   fields: SettingFields,
   pod: Pod,
   node: Node | undefined,
 ): Help {
-  if (/Insufficient|Too many pods/.test(message))
-    return `make room on a node, or lower ${fields.resources}.requests`;
+  if (lacksRoom(message)) return `make room on a node, or lower ${fields.resources}.requests`;
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
     return "its claim has no volume: check the claim's StorageClass, and that a free volume has its size and mode";
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];

@@ -116,6 +116,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const visible = known(clusters)?.items ?? [];
   const [cluster] = visible.filter(({ metadata }) => metadata.namespace === namespace).sort(byAge);
   const mons = (await read(look, monsIn(kube, namespace))) ?? [];
+  const voters = votingMons(mons, cluster);
   const operatorNamespace = await findOperatorNamespace(look, mons);
   const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
@@ -123,7 +124,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const [ceph, lists, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
     cluster !== undefined && isExternal(cluster)
       ? ({ type: "notAsked" } as const)
-      : countStoppedMons(look, mons, askingDaemons).then((count) => askCeph(look, mons, count)),
+      : countStoppedMons(look, voters, askingDaemons).then((count) => askCeph(look, voters, count)),
     Promise.all(operatorKinds.map((definition) => listManaged(look, definition, visible))),
     askingDaemons,
     askingNodes,
@@ -216,6 +217,20 @@ export async function observe(sources: Sources): Promise<Observed> {
     diskSamples: await sampleDisks(look, ceph, mons),
     gaps: look.gaps,
   };
+}
+
+/**
+ * The mons of which a quorum needs the majority. The successor of a mon has its Deployment before it
+ * joins the monmap, so the newest of too many mons counts only once it is ready.
+ */
+export function votingMons(
+  mons: readonly Stored<Deployment>[],
+  cluster: CephCluster | undefined,
+): readonly Stored<Deployment>[] {
+  if (mons.length <= (cluster?.spec.mon?.count ?? mons.length)) return mons;
+  const [before, newest] = mons.toSorted(byAge).slice(-2);
+  const isSuccessor = before && newest && byAge(before, newest) < 0 && isUnready(newest);
+  return isSuccessor ? mons.filter((mon) => mon !== newest) : mons;
 }
 
 /**

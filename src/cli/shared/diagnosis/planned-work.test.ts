@@ -214,6 +214,23 @@ describe("a drain", () => {
   });
 });
 
+test("a lost mon and its starting successor are no sign of a lost quorum", async () => {
+  const world = await createSettledWorld({ devices: oneDiskEach, nodes: 4 });
+  world.sim.faults.onStart(() => ({ type: "noImage", message: "denied" }));
+  const off = { annotations: { [powerAnnotation]: "off" } };
+  await world.kube.mergePatch(Node, { name: "node2" }, { metadata: off });
+  for (let step = 0; step < 7; step += 1) {
+    await world.clock.advance(120_000);
+    await world.reconcile(keyOf(namespace));
+  }
+  world.ceph.intercept(({ prefix }) => {
+    throw new CephError("timedOut", prefix, "no answer within 4 s");
+  });
+
+  expect(await world.names(Deployment)).toContain("rook-ceph-mon-d");
+  expect((await lookAt(world)).state).toBe("fault");
+});
+
 test("a new Pod does not give a daemon that never starts more time", async () => {
   const { world, kube, after } = await plannedScene();
   world.sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 86_400_000 }));

@@ -4,7 +4,7 @@
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { knowsAes256k, parseCephVersion } from "../../../ceph/ceph-version.ts";
 import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
-import { isPodInTheWay } from "../../../daemons/diagnosis/pod-trouble.ts";
+import { isPodInTheWay, lacksRoom } from "../../../daemons/diagnosis/pod-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { generationOf, keyRecordOf } from "../../../daemons/key-record.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -40,6 +40,8 @@ const returnMs = 120_000;
 const schedulingMs = 2000;
 /** Milliseconds within which a Pod ends, and the scheduler gives its node to the next. */
 const handoverMs = 90_000;
+/** Milliseconds within which a deleted Pod is killed, and the scheduler tries its successor again. */
+const deletionMs = 40_000;
 /** Milliseconds by which the taint with the time of a cordon may follow the first eviction. */
 const taintDelayMs = 10_000;
 /** Milliseconds within which the mons notice that one has come or gone, and elect a leader. */
@@ -99,14 +101,17 @@ export function startingSince(seen: Observed, pod: Pod, node: Node | undefined):
 }
 
 /**
- * Whether a Pod that the operator has just rolled out may wait for its predecessor to end. Two mons
- * cannot share a node, and neither can two RGWs on the host network.
+ * Whether a new Pod may wait for its predecessor to end. Two mons cannot share a node, and neither
+ * can two RGWs on the host network. A Pod that a user has deleted also keeps its memory until then.
  */
 export function awaitsPredecessor(seen: Observed, pod: Pod, trouble: Trouble | undefined): boolean {
-  if (trouble?.code !== "unschedulable" || !isPodInTheWay(trouble.detail ?? "")) return false;
+  if (trouble?.code !== "unschedulable") return false;
+  const { detail = "" } = trouble;
+  const absentMs = seen.now - absentSince(seen, pod);
   const isRolledOut =
     conditionOfDaemon(seen, pod, "Progressing")?.reason === "NewReplicaSetAvailable";
-  return !isRolledOut && seen.now - absentSince(seen, pod) < handoverMs;
+  if (!isRolledOut) return isPodInTheWay(detail) && absentMs < handoverMs;
+  return (isPodInTheWay(detail) || lacksRoom(detail)) && absentMs < deletionMs;
 }
 
 /** Whether the operator has taken this mon out of the monmap, upon which the mon exits. */

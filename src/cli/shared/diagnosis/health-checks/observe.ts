@@ -42,6 +42,8 @@ export interface Check {
 export interface CheckFacts {
   readonly raised: readonly Check[];
   readonly osdMap?: OsdMap | undefined;
+  /** Set if the question for that map has failed. */
+  readonly lacksOsdMap?: boolean;
   /**
    * When an OSD last went up or down, in milliseconds since 1970; also absent if that was too long
    * ago.
@@ -114,7 +116,11 @@ export async function observeChecks(
   const daemons = [down, ...raised.map((check) => daemonsOf(check, facts))].flatMap((some) =>
     some.slice(0, mostShown),
   );
-  return { ...facts, ...(await observePlaces(look, ceph, daemons)) };
+  return {
+    ...facts,
+    lacksOsdMap: osdMap === undefined,
+    ...(await observePlaces(look, ceph, daemons)),
+  };
 }
 
 /** The checks about crashes say who has crashed, and only the report says why. */

@@ -8,7 +8,7 @@ import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { checkProblems, namedBy } from "../health-checks/problems.ts";
-import { isUnready, type Observed } from "../observe.ts";
+import { isUnready, type Observed, votingMons } from "../observe.ts";
 import { isMonRestarting } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
@@ -17,7 +17,7 @@ import { allClaims } from "./claims.ts";
 import { unscaledProblems } from "./crush-misfits.ts";
 import { slowDiskProblems } from "./disks.ts";
 import { isMonFenced } from "./fences.ts";
-import { lostInCeph, unlistedProblems } from "./missed-daemons.ts";
+import { latestOsdBoot, lostInCeph, unlistedProblems } from "./missed-daemons.ts";
 import { helpFirstMons, helpRunningMons } from "./mons.ts";
 import {
   copiesProblems,
@@ -44,7 +44,8 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
     const { status } = ceph.health;
-    const around = { ...ceph.checks, deployments };
+    const osdsChangedAt = ceph.checks.lacksOsdMap ? latestOsdBoot(seen) : ceph.checks.osdsChangedAt;
+    const around = { ...ceph.checks, osdsChangedAt, deployments };
     const faults = faultsOf(seen);
     const stopped = faults.filter(({ stopsClients }) => stopsClients).map(topicOfFault);
     const copies = copiesProblems(status, around, namedBy(seen, around), seen.now);
@@ -124,8 +125,8 @@ function helpWithMons(seen: Observed): Advice[] {
   return areMostMonsReady(seen) ? [helpRunningMons] : [];
 }
 
-function areMostMonsReady({ deployments }: Observed): boolean {
-  const mons = labelled(deployments, "app", apps.mon);
+function areMostMonsReady({ cluster, deployments }: Observed): boolean {
+  const mons = votingMons(labelled(deployments, "app", apps.mon), cluster);
   return mons.filter(isUnready).length * 2 < mons.length;
 }
 

@@ -307,6 +307,15 @@ export function unlistedProblems(
   }));
 }
 
+/**
+ * The latest time at which an OSD may have come up, in milliseconds since 1970, by its Deployment
+ * alone. It stands in for the time in the OSD map.
+ */
+export function latestOsdBoot({ deployments, now }: Observed): number {
+  const starts = labelled(deployments, "app", apps.osd).map((each) => availableSince(each) ?? 0);
+  return Math.min(now, Math.max(0, ...starts) + lostMs);
+}
+
 const availableSince = (deployment: Deployment | undefined) =>
   timeOf(
     deployment?.status?.conditions?.find(({ type }) => type === "Available")?.lastTransitionTime,

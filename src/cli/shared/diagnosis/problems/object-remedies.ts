@@ -192,6 +192,18 @@ const idleMs = 120_000;
 const idleLimitOf = (reason: string) => (/OSDs$|NodeDrained/.test(reason) ? lostMs : idleMs);
 
 /**
+ * When the operator last reported on a move of data that has ended since, in milliseconds since
+ * 1970; else undefined. Ceph does not say when it last moved data, and the operator takes its next
+ * step only some seconds later.
+ */
+function endedMoveReportedAt({ ceph, cluster }: Observed, reason: string): number | undefined {
+  const pgs = ceph.type === "answered" ? countPgs(ceph.health.status) : undefined;
+  if (pgs === undefined || pgs.clean < pgs.total) return undefined;
+  const { details = {}, lastChecked } = cluster?.status?.ceph ?? {};
+  return reason === "RemovingOSDs" || "PG_DEGRADED" in details ? timeOf(lastChecked) : undefined;
+}
+
+/**
  * Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and
  * the wiping of a disk may take hours.
  */
@@ -237,8 +249,11 @@ function stallOf(
   const operatorStarts = (seen.operator?.pods ?? []).map(({ metadata }) =>
     Date.parse(metadata.creationTimestamp),
   );
+  const awaitsMoves = hasDaemons || reason === "AddingCopies";
+  const movedAt = awaitsMoves ? endedMoveReportedAt(seen, reason) : undefined;
   const changed = Math.max(
     began ?? now,
+    movedAt ?? 0,
     ...(hasDaemons ? seen.pods.map(scheduledAt) : []),
     ...(object === cluster
       ? causes.jobs.flatMap((job) => timeOf(job.metadata.creationTimestamp) ?? [])
@@ -251,6 +266,8 @@ function stallOf(
     object === cluster &&
     /^(Starting|Updating|NodeDrained)/.test(reason) &&
     causes.jobs.length === 0 &&
+    !isCopying &&
+    movedAt === undefined &&
     !deployments.some(isUnready);
   const limitMs = isIdle ? idleLimitOf(reason) : patienceMs;
   return now - changed > limitMs

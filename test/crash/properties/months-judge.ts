@@ -15,6 +15,7 @@ import {
   copiesData,
   holdsVolume,
   indispensableNodes,
+  isReportOutdated,
   missedNodes,
   movesData,
   stageOf,
@@ -83,7 +84,8 @@ function outageIsTold({ life, status, ageOf }: Case): string | undefined {
   // the mgr hears of a change late
   if (ageOf(clientsWait) <= minute + life.hardware.reportMs) return undefined;
   // mons and a mgr that have just returned repeat the last report from before their absence
-  if (ageOf(cephReports) >= 0 && ageOf(cephReports) <= 30 * second) return undefined;
+  const haveJustReturned = ageOf(cephReports) >= 0 && ageOf(cephReports) <= 30 * second;
+  if (haveJustReturned && isReportOutdated(life)) return undefined;
   // the user has stopped the clients
   if (life.isShutDown && asksForHelp(status)) return undefined;
   const isTold = status.state === "outage" || (asksForHelp(status) && admitsBlindness(status));
@@ -113,13 +115,11 @@ function workNeedsNoHelp({ life, status, deeds, unanswered, ageOf }: Case): stri
   if (!asksForHelp(status) || deeds.some((nature) => nature !== "work")) return undefined;
   // a Ceph that does not answer is a fault of its own
   if (unanswered !== undefined && admitsBlindness(status)) return undefined;
-  // without the OSD map, nothing shows how new a trouble is, and the command rather warns
-  if (unanswered === "osd dump") return undefined;
-  // Ceph does not say when it last moved data. So long work looks stalled while all PGs wait for
-  // their turn, and from the end of a move until the operator's next step.
+  // Ceph does not say when it last moved data. The simulated PGs all move together, so no count
+  // shows progress while they wait for their turn, or just after the end of a long move.
   const isBetweenMoves =
     ageOf(dataRests) < minute && ageOf(dataIsCopied) < 3 * life.hardware.reportMs;
-  if (isBetweenMoves && status.problems[0]?.detail?.includes("has shown no progress"))
+  if (isBetweenMoves && status.problems[0]?.detail?.includes("no progress for 15 minutes"))
     return undefined;
   return "it asks for help during work without a fault";
 }

@@ -202,7 +202,7 @@ export class Life {
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
       return;
     const result = await world.reconcile(clusterKey);
-    if (this.site.hasGateways) await world.reconcileOthers();
+    if (this.site.hasGateways || this.site.isSingle) await world.reconcileOthers();
     const asked = result.requeueAfterMs ?? minute;
     this.#pass = {
       version: String(world.sim.store.version()),

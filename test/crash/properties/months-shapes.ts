@@ -7,10 +7,19 @@ import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
 import { disksAnnotation, hasPower } from "../../../src/simkube/controllers/nodes.ts";
 import { cordon } from "../../support/drain-node.ts";
 import { withMetadata } from "../user-acts.ts";
-import { annotate, type Choice, drained, edit, nodeOf, power } from "./months-deeds.ts";
+import { annotate, awaited, type Choice, drained, edit, nodeOf, power } from "./months-deeds.ts";
 import { type Errand, hour, type Life, minute } from "./months-life.ts";
 import { lacksOf } from "./months-needs.ts";
-import { createNode, disksOf, namespace, numberOf, zoneIndexOf, zones } from "./months-site.ts";
+import {
+  addOtherNodes,
+  createNode,
+  disksOf,
+  namespace,
+  numberOf,
+  spreadMgrPool,
+  zoneIndexOf,
+  zones,
+} from "./months-site.ts";
 
 const deploymentsOf = (life: Life, type: "mon" | "osd") =>
   life.user
@@ -91,6 +100,17 @@ function* removeNode(life: Life, name: string): Errand {
   if (left !== undefined) throw new Error(`${name} still has ${left.metadata.name ?? ""}`);
   deleteNode(life, name);
   life.leaving = undefined;
+}
+
+/** A cluster on one node gets its other nodes, and then three copies of its data. */
+export function* growFromOneNode(life: Life): Errand {
+  const { nodes, osdsEach } = life.site;
+  life.movesMons = true;
+  yield* awaited(addOtherNodes(life.world, life.site));
+  yield* untilWhole(life, () => life.ceph.osds.size === nodes * osdsEach);
+  yield* awaited(spreadMgrPool(life.world, "host"));
+  yield* untilWhole(life, () => life.ceph.pools.every(({ size }) => size === 3));
+  life.movesMons = false;
 }
 
 /** Whether three failure domains remain without this node. */

@@ -16,6 +16,8 @@ export interface Site {
   readonly mgrs: number;
   /** It began on one node, with one copy. */
   readonly hasGrown?: true;
+  /** It still has only its first node, and grows before the first deed. */
+  readonly isSingle?: true;
   /** The user has overlooked the pool `.mgr` in that growth, so no drain and no update can end. */
   readonly keepsOneCopy?: true;
   /** It has an object store with an RGW on each node. */
@@ -94,9 +96,11 @@ async function build(site: Site): Promise<TestWorldState> {
     on === "disks"
       ? Object.fromEntries(names.map((name) => [name, disksOf(name, osdsEach).join(" ")]))
       : {};
-  const world = hasGrown
-    ? await growFromOneNode(spec, disks)
-    : await createTestWorld({ devices: {}, nodes, disks, spec });
+  const world =
+    hasGrown || site.isSingle
+      ? await startOnOneNode(spec, disks)
+      : await createTestWorld({ devices: {}, nodes, disks, spec });
+  if (hasGrown) await addOtherNodes(world, site);
   if (on === "claims") {
     for (const [index, name] of names.entries())
       await world.kube.mergePatch(
@@ -116,7 +120,8 @@ async function build(site: Site): Promise<TestWorldState> {
   return world.save();
 }
 
-async function spreadMgrPool({ kube }: TestWorld, failureDomain: string): Promise<void> {
+/** Gives the pool `.mgr` three copies in different failure domains. */
+export async function spreadMgrPool({ kube }: TestWorld, failureDomain: string): Promise<void> {
   await kube.create(CephBlockPool, {
     apiVersion: "ceph.rook.io/v1",
     kind: "CephBlockPool",
@@ -125,13 +130,14 @@ async function spreadMgrPool({ kube }: TestWorld, failureDomain: string): Promis
   });
 }
 
-/** Starts like the quick start on the first node, and grows as the manual says. */
-async function growFromOneNode(
+const withCopies = (size: string) => ({ global: { osd_pool_default_size: size } });
+
+/** Starts like the quick start on the first node. */
+async function startOnOneNode(
   spec: CephClusterSpec,
-  { node1 = "", ...others }: Readonly<Record<string, string>>,
+  { node1 = "" }: Readonly<Record<string, string>>,
 ): Promise<TestWorld> {
   const single = { count: 1, allowMultiplePerNode: true };
-  const withCopies = (size: string) => ({ global: { osd_pool_default_size: size } });
   const world = await createTestWorld({
     devices: {},
     nodes: 1,
@@ -139,13 +145,18 @@ async function growFromOneNode(
     spec: { ...spec, mon: single, mgr: single, cephConfig: withCopies("1") },
   });
   await world.settle();
-  for (const [name, disks] of Object.entries(others)) createNode(world, name, { disks });
+  return world;
+}
+
+/** The manual's first step of the growth from one node. */
+export async function addOtherNodes(world: TestWorld, site: Site): Promise<void> {
+  for (let n = 2; n <= site.nodes; n += 1)
+    createNode(world, `node${n}`, { disks: disksOf(`node${n}`, site.osdsEach).join(" ") });
   await patchSpec(world, {
-    mon: { ...spec.mon, allowMultiplePerNode: false },
-    mgr: { ...spec.mgr, allowMultiplePerNode: false },
+    mon: { count: 3, allowMultiplePerNode: false },
+    mgr: { count: site.mgrs, allowMultiplePerNode: false },
     cephConfig: withCopies("3"),
   });
-  return world;
 }
 
 /** A node joins Kubernetes. */

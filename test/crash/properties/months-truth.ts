@@ -1,8 +1,10 @@
 // What is true in the simulation, for the judge of `jackdaw status`. It uses no code of the
 // diagnosis, the hazards or `src/capacity`, so that it cannot share their mistakes.
 
+import { isDeepStrictEqual } from "node:util";
 import { Deployment, Job, Node } from "../../../src/kube/kinds.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
+import { reportedPgs } from "../../../src/simceph/state/pg-reports.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import { hasPower } from "../../../src/simkube/controllers/nodes.ts";
 import { poolsThatNeed } from "../pgs-that-need.ts";
@@ -14,6 +16,10 @@ const pgStatesOf = ({ ceph }: Life) => pgStates(ceph).map(({ state_name }) => st
 /** Whether the clients of every pool can write. */
 export const canWrite = (life: Life): boolean =>
   hasQuorum(life.ceph) && pgStatesOf(life).every((state) => state.startsWith("active"));
+
+/** Whether Ceph itself reports other states than its PGs have. */
+export const isReportOutdated = ({ ceph }: Life): boolean =>
+  !isDeepStrictEqual(reportedPgs(ceph), pgStates(ceph));
 
 export const movesData = (life: Life): boolean =>
   pgStatesOf(life).some((state) => /recover|backfill/.test(state));

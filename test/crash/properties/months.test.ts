@@ -39,6 +39,19 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     hardware: { ...hardware, osdBootMs: 4 * minute },
     deeds: [deed("newDisk", 0, 3 * hour)],
   },
+  "OSDs that need the memory of their deleted Pods": {
+    site: { ...site, osdsEach: 3 },
+    deeds: [{ ...deed("update", 0, 20 * minute), which: 3 }, deed("growDisks")],
+  },
+  "an update that waits for long recoveries": {
+    hardware: { ...hardware, recoveryMs: 10 * minute, osdBootMs: 4 * minute },
+    deeds: [deed("update")],
+  },
+  "an update while the OSD map is missing": {
+    deeds: [deed("update")],
+    turns: [{ unanswered: "osd dump" }],
+  },
+  "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };
 

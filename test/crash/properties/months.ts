@@ -32,7 +32,7 @@ import {
   second,
 } from "./months-life.ts";
 import { lacksOf, watchNeeds } from "./months-needs.ts";
-import { shapeErrands } from "./months-shapes.ts";
+import { growFromOneNode, shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
 
 /** Something that happens to a cluster. */
@@ -215,6 +215,10 @@ export async function livesThrough(run: Run): Promise<number> {
   life.afterStep = () => judge.takeTurn();
   try {
     await life.live(minute);
+    if (site.isSingle) {
+      life.start(growFromOneNode(life));
+      await life.live(day);
+    }
     for (const deed of deeds) {
       judge.expect(natureOf(deed));
       life.start(errands[deed.type](life, deed));

@@ -231,6 +231,43 @@ test("a lost mon and its starting successor are no sign of a lost quorum", async
   expect((await lookAt(world)).state).toBe("fault");
 });
 
+describe("an election, in which Ceph is silent,", () => {
+  async function silentAfter(mons: number, edit: (world: TestWorld) => Promise<unknown>) {
+    const world = await createSettledWorld({ devices: oneDiskEach, nodes: 5 });
+    await world.clock.advance(3_600_000);
+    await edit(world);
+    await world.reconcile(keyOf(namespace));
+    await world.clock.advance(10_000);
+    expect((await world.names(Deployment)).filter((name) => /-mon-/.test(name))).toHaveLength(mons);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+    return world;
+  }
+
+  test("is progress for a short time after a further mon has started", async () => {
+    const world = await silentAfter(4, ({ kube }) =>
+      kube.mergePatch(CephCluster, keyOf(namespace), { spec: { mon: { count: 5 } } }),
+    );
+    expect((await lookAt(world)).state).toBe("progress");
+
+    await world.clock.advance(60_000);
+    expect((await lookAt(world)).state).toBe("fault");
+  });
+
+  test("is progress during a mon's replacement, until the operator gets no answer either", async () => {
+    const metadata = { annotations: { "mon.rook.io/replace": "yes-really-replace-mon-a" } };
+    const world = await silentAfter(4, ({ kube }) =>
+      kube.mergePatch(Deployment, keyOf("rook-ceph-mon-a"), { metadata }),
+    );
+    await world.clock.advance(40_000);
+    expect((await lookAt(world)).state).toBe("progress");
+
+    await world.reconcile(keyOf(namespace));
+    expect(screen(await lookAt(world))).toMatch(alarm);
+  });
+});
+
 test("a new Pod does not give a daemon that never starts more time", async () => {
   const { world, kube, after } = await plannedScene();
   world.sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 86_400_000 }));

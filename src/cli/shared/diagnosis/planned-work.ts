@@ -237,21 +237,24 @@ function haveMonsBeenAway(seen: Observed): boolean {
   return away.length * 2 > labelled(seen.deployments, "app", apps.mon).length;
 }
 
-/** Whether the Pod of a mon is being replaced, so that the mons may be electing a leader. */
+/** Whether a mon has just joined or got another Pod, so that the mons may be electing a leader. */
 export function isMonRestarting(seen: Observed): boolean {
   if (haveMonsBeenAway(seen)) return false;
   const { workloads, deployments, now } = seen;
   const createdAt = ({ metadata }: KubeObject) => timeOf(metadata.creationTimestamp) ?? 0;
+  const mons = labelled(deployments, "app", apps.mon);
   return labelled(workloads.pods, "app", apps.mon).some((pod) => {
-    const { deletionTimestamp, labels } = pod.metadata;
-    const [deployment] = labelled(deployments, "mon", labels?.["mon"] ?? "");
-    const isSuccessor =
-      deployment !== undefined && createdAt(pod) - createdAt(deployment) > electionMs;
+    const { deletionTimestamp } = pod.metadata;
+    const isSuccessor = mons.some((mon) => createdAt(pod) - createdAt(mon) > electionMs);
     const started = hasJustStarted(pod, now) ? runningSince(pod) : undefined;
     const changed = timeOf(deletionTimestamp) ?? (isSuccessor ? (started ?? createdAt(pod)) : 0);
     return now - changed < electionMs;
   });
 }
+
+/** Whether the operator reports that it changes the monmap. Each such change starts an election. */
+export const isChangingMons = (seen: Observed): boolean =>
+  objectStates(seen).some(({ reason }) => reason === "ReplacingMon" || reason === "RemovingMon");
 
 /** Whether daemons are being updated, or have just been. A drain changes no Deployment. */
 function isRollingOut(seen: Observed): boolean {

@@ -9,7 +9,7 @@ import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { checkProblems, namedBy } from "../health-checks/problems.ts";
 import { isUnready, type Observed, votingMons } from "../observe.ts";
-import { isMonRestarting } from "../planned-work.ts";
+import { isChangingMons, isMonRestarting } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
@@ -82,12 +82,14 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     return isSilentForOperator && !(cluster && isExternal(cluster)) ? [noQuorum(seen)] : checks;
   // an election explains the silence, but not the inactive PGs that the operator has last seen
   const wereServing = !raised.some(({ code }) => code === "PG_AVAILABILITY");
-  if (ceph.hasMajority && wereServing && isMonRestarting(seen))
+  // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
+  const isOperatorAtWork = record !== undefined && isChangingMons(seen) && areMostMonsReady(seen);
+  if (ceph.hasMajority && wereServing && (isMonRestarting(seen) || isOperatorAtWork))
     return [
       {
         severity: "progress",
         code: "CephUnreachable",
-        summary: "Ceph does not answer this command while a mon restarts",
+        summary: "Ceph does not answer this command while a mon comes or goes",
         detail: ceph.words,
         help: [helpToWait],
         explains: ["mon"],

@@ -200,7 +200,10 @@ function endedMoveReportedAt({ ceph, cluster }: Observed, reason: string): numbe
   const pgs = ceph.type === "answered" ? countPgs(ceph.health.status) : undefined;
   if (pgs === undefined || pgs.clean < pgs.total) return undefined;
   const { details = {}, lastChecked } = cluster?.status?.ceph ?? {};
-  return reason === "RemovingOSDs" || "PG_DEGRADED" in details ? timeOf(lastChecked) : undefined;
+  // each write of the status renews that time, so it counts only while the status tells of the move
+  const wasEmptying =
+    reason === "RemovingOSDs" && cluster?.status?.message?.includes("left to move");
+  return wasEmptying || "PG_DEGRADED" in details ? timeOf(lastChecked) : undefined;
 }
 
 /**

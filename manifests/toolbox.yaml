@@ -61,10 +61,11 @@ spec:
                 printf '[%s]\nkey = %s\n' "$ROOK_CEPH_USERNAME" "$(cat /var/lib/rook-ceph-mon/secret.keyring)" | put /etc/ceph/keyring
                 sleep 10 & wait $!
               done
-          readinessProbe:
+          startupProbe:
             exec:
               command: [test, -s, /etc/ceph/keyring]
             periodSeconds: 1
+            failureThreshold: 600
           env:
             - name: ROOK_CEPH_USERNAME
               valueFrom:

@@ -61,10 +61,11 @@ spec:
             - name: ROOK_CEPH_USERNAME
               valueFrom:
                 secretKeyRef: { name: rook-ceph-mon, key: ceph-username }
-          readinessProbe:
+          startupProbe:
             exec:
               command: [test, -s, /etc/ceph/keyring]
             periodSeconds: 1
+            failureThreshold: 600
           {{- with .containerSecurityContext }}
           securityContext:
             {{- toYaml . | nindent 12 }}

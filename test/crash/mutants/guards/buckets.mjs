@@ -387,4 +387,13 @@ export const mutants = [
     test: "src/kinds/ceph-object-store/rgw-script.test.ts",
     named: "never killed",
   },
+  {
+    name: "rgw-killed-before-its-last-thread",
+    what: "an RGW that ends is killed without a wait for its requests",
+    file: "src/kinds/ceph-object-store/rgw.sh",
+    find: "while has_reshard_thread; do",
+    put: "while false; do",
+    test: "src/kinds/ceph-object-store/rgw-script.test.ts",
+    named: "killed only after",
+  },
 ];

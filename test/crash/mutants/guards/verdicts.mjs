@@ -118,4 +118,13 @@ export const mutants = [
     test: "src/cli/shared/diagnosis/problems/ceph.test.ts",
     named: "OOM kills",
   },
+  {
+    name: "verdict-endless-peering-is-new",
+    what: "a PG counts as newly mapped however long it has been peering",
+    file: "src/reconcile/health/observe.ts",
+    find: " || now - mappedAt >= passingSeconds * 1000",
+    put: "",
+    test: "src/reconcile/health/faults.test.ts",
+    named: "old time of change",
+  },
 ];

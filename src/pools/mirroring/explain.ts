@@ -76,7 +76,7 @@ export function explainMirroring(fact: MirroringFact): string {
     case "peerRefuses":
       return `Ceph cannot add the peer of Secret ${fact.secret}: ${peerCauses[fact.code] ?? fact.words} (${fact.code})`;
     case "otherPeer":
-      return `Ceph cannot add the peer of Secret ${fact.secret}, because pool ${fact.pool} has the peer ${visible(fact.site)}. If that cluster is lost for good, first promote every image here, or Ceph deletes it; then run: rbd mirror pool peer remove ${shellWord(fact.pool)} ${fact.uuid}`;
+      return `Ceph cannot add the peer of Secret ${fact.secret}, because pool ${fact.pool} has the peer ${visible(fact.site)}. If that cluster is lost for good, first promote every image here by docs/sites/fail-over.md, or Ceph deletes it; then run: rbd mirror pool peer remove ${shellWord(fact.pool)} ${fact.uuid}`;
     case "importInvalid":
       return `Ceph cannot add the peer of Secret ${fact.secret} (EINVAL); check whether pool ${fact.pool} of the other cluster still has a former peer`;
     case "peerOnlyCopies":

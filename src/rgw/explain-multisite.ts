@@ -5,6 +5,7 @@ export type MultisiteFact =
   | { readonly type: "objectMissing"; readonly kind: string; readonly name: string }
   | { readonly type: "notInCeph"; readonly kind: string; readonly name: string }
   | { readonly type: "masterWithoutEndpoints"; readonly realm: string; readonly master: string }
+  | { readonly type: "promotionUnfinished"; readonly zone: string }
   | {
       readonly type: "pullFailed";
       readonly realm: string;
@@ -21,6 +22,8 @@ export function explainMultisite(fact: MultisiteFact): string {
       return `Waiting for ${fact.kind} ${fact.name}; its status says why`;
     case "masterWithoutEndpoints":
       return `Master zone ${fact.master} has no endpoints; it needs a CephObjectStore, and CephObjectRealm ${fact.realm} needs its URL in spec.pull.endpoint`;
+    case "promotionUnfinished":
+      return `Zone ${fact.zone} is marked as the master, but that is not committed; the operator commits no period until you finish or cancel the promotion (docs/sites/lost-master-zone.md)`;
     case "pullFailed":
       return `Ceph cannot pull realm ${fact.realm} from ${fact.url}: ${explainPullError(fact.error)}`;
   }

@@ -23,3 +23,12 @@ export const siteReasons = {
     helps: "create the object that the message names, or see its status",
   },
 } as const satisfies Meanings;
+
+/** Condition reasons of the kinds that commit periods. */
+export const commitReasons = {
+  PromotionUnfinished: {
+    meaning:
+      "a zone is marked as the master in this cluster, and the realm's period still has another master",
+    helps: "commit the period to finish the promotion, or cancel the promotion",
+  },
+} as const satisfies Meanings;

@@ -41,6 +41,11 @@ export async function ensurePlacements(
   };
 }
 
+/** Whether the period has the zonegroup with all its changes. */
+export function isInPeriod(period: RgwPeriod | undefined, group: RgwZoneGroup): boolean {
+  return (period?.period_map.zonegroups ?? []).some((each) => isDeepStrictEqual(each, group));
+}
+
 /**
  * Commits the period if it lacks a change of the zonegroup; a commit makes all RGWs of the realm
  * pause. Returns whether it has.
@@ -51,10 +56,7 @@ export async function commitIfDifferent(
   period: RgwPeriod | undefined,
   group: RgwZoneGroup,
 ): Promise<boolean> {
-  if (
-    period?.period_map.zonegroups.some((committed) => isDeepStrictEqual(committed, group)) === true
-  )
-    return false;
+  if (isInPeriod(period, group)) return false;
   await commitPeriod(ceph, site);
   return true;
 }

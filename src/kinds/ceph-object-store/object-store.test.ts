@@ -201,6 +201,18 @@ describe("a CephObjectStore", () => {
     expect([structuredClone(world.ceph.state()?.rgw), pools()]).toEqual(before);
   });
 
+  test("commits no promotion that a user has only begun", async () => {
+    const { world, ready, change } = await scene();
+    const site = { realm: "it", zonegroup: "it", zone: "successor" };
+    await radosgwAdmin(world.ceph.admin(), "zone create", site, { master: true });
+    world.ceph.clearCommands();
+
+    await change({ gateway: { port: 81 } });
+
+    expect(world.ceph.mutations().filter(({ commit }) => commit === true)).toEqual([]);
+    expect(await ready()).toMatchObject({ reason: "PromotionUnfinished" });
+  });
+
   test("does not undo a failover that has taken its zone out of the zonegroup", async () => {
     const { world, ready } = await scene();
     const ceph = world.ceph.admin();

@@ -1,4 +1,5 @@
 import type { Meanings } from "../../reconcile/status/meanings.ts";
+import { commitReasons } from "../../rgw/multisite-reasons.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
 
 /** Reasons of a CephObjectStore's conditions, in addition to those of every kind. */
@@ -62,6 +63,7 @@ export const objectStoreReasons = {
     helps:
       "for an external store, create the Secret `rgw-admin-ops-user` with `accessKey` and `secretKey`",
   },
+  ...commitReasons,
   ...zonePoolReasons,
 } as const satisfies Meanings;
 

@@ -28,8 +28,9 @@ import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcil
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { findSite } from "../../rgw/joined-site.ts";
-import { commitIfDifferent, ensurePlacements } from "../../rgw/period.ts";
+import { commitIfDifferent, ensurePlacements, isInPeriod } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";
+import { checkCommit } from "../../rgw/promotion.ts";
 import { bucketPlaces, bucketsIn } from "../../rgw/zone-buckets.ts";
 import { rootStateOf } from "../../rgw/zone-pools.ts";
 import { explainStore } from "./explain.ts";
@@ -99,8 +100,9 @@ export async function ensureOwnSite(
   const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
   const wanted = withEndpoints(group, object, period);
   if (!isDeepStrictEqual(wanted, group)) await setZoneGroup(ceph, site, wanted);
-  await commitIfDifferent(ceph, site, period, wanted);
-  return { outcome: done, found, remarks };
+  const outcome = isInPeriod(period, wanted) ? done : await checkCommit(ceph, period);
+  if (outcome.state === "done") await commitIfDifferent(ceph, site, period, wanted);
+  return { outcome, found, remarks };
 }
 
 /**

@@ -202,6 +202,69 @@ describe("a pulled realm", () => {
   });
 });
 
+describe("a promotion that a user has only begun", () => {
+  const site = { realm: "company", zonegroup: "europe", zone: "east" };
+  const unfinished = expect.stringMatching(/^PromotionUnfinished: Zone east is marked as the/);
+  const period = () => world.ceph.state(second)?.rgw?.periods.get("company");
+  const begin = () => radosgwAdmin(world.ceph.admin(second), "zone modify", site, { master: true });
+  const forced = { commit: true, "yes-i-really-mean-it": true };
+  const finish = () => radosgwAdmin(world.ceph.admin(second), "period update", site, forced);
+  const north = renamed(east.zone, "north");
+  const asia = renamed(east.group, "asia");
+  const tokyo = siteObjects(second, "tokyo", { zoneGroup: "asia" }).zone;
+
+  beforeEach(() => create(keys, ...Object.values(east)));
+
+  test("stays as it is, and the zonegroup's endpoints follow the user's commit", async () => {
+    await begin();
+    world.ceph.clearCommands();
+    await world.settle();
+    expect([commands(), await said(east.zone)]).toEqual([[], unfinished]);
+
+    await finish();
+    await world.settle();
+    expect(await said(east.zone)).toMatch(/^ReconcileSucceeded/);
+    expect(period()?.period_map.zonegroups[0]?.endpoints).toEqual([
+      "http://rook-ceph-rgw-east-store.storage.svc:80",
+    ]);
+  });
+
+  test("is not committed by a zone that leaves", async () => {
+    await create(north);
+    await begin();
+    world.ceph.clearCommands();
+
+    await remove(north);
+
+    expect([commands(), await said(north)]).toEqual([[], unfinished]);
+  });
+
+  test("is not committed by a zone of another zonegroup", async () => {
+    const ceph = world.ceph.admin(second);
+    await begin();
+    await finish();
+    await create(asia, tokyo);
+    const osaka = { ...site, zonegroup: "asia", zone: "osaka" };
+    await radosgwAdmin(ceph, "zone create", osaka, { master: true });
+    const before = period();
+
+    await patch(east.zone, { spec: { customEndpoints: ["https://east.example.com"] } });
+
+    expect(period()).toEqual(before);
+    expect(await said(east.zone)).toMatch(/^PromotionUnfinished: Zone osaka/);
+  });
+
+  test("may be that of a whole zonegroup", async () => {
+    await create(asia, tokyo);
+    const group = { realm: "company", zonegroup: "asia" };
+    await radosgwAdmin(world.ceph.admin(second), "zonegroup modify", group, { master: true });
+
+    await world.settle();
+
+    expect(await said(tokyo)).toMatch(/^PromotionUnfinished: Zone tokyo/);
+  });
+});
+
 describe("after a failover, with the former master in pull.endpoint,", () => {
   const site = { realm: "company", zonegroup: "europe", zone: "east" };
   const period = () => world.ceph.state(second)?.rgw?.periods.get("company");

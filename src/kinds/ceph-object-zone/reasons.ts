@@ -1,5 +1,5 @@
 import type { Meanings } from "../../reconcile/status/meanings.ts";
-import { pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
+import { commitReasons, pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
 
 /** Reasons of a CephObjectZone's conditions, in addition to those of every kind. */
@@ -15,6 +15,7 @@ export const zoneReasons = {
       "another zonegroup of the realm has no zone, and Ceph commits no period until each has one",
     helps: "create a CephObjectZone in that zonegroup, or delete the CephObjectZoneGroup",
   },
+  ...commitReasons,
   ...pullReasons,
   ...zonePoolReasons,
 } as const satisfies Meanings;

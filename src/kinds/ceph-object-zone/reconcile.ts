@@ -24,6 +24,7 @@ import type { StepResult, Steps } from "../../reconcile/pass/steps.ts";
 import { explainMultisite } from "../../rgw/explain-multisite.ts";
 import { earlierMaster, findSite, isNameOfStore } from "../../rgw/joined-site.ts";
 import { ensurePlacements } from "../../rgw/period.ts";
+import { checkCommit, checkPromotion } from "../../rgw/promotion.ts";
 import { readRealmKeys } from "../../rgw/realm-keys.ts";
 import { ensureZonePools } from "../../rgw/zone-pools.ts";
 import {
@@ -121,6 +122,8 @@ async function currentView(
   { view, endpoints }: { readonly view: ZoneView; readonly endpoints: readonly string[] },
 ): Promise<Result<ZoneView>> {
   const { site } = place;
+  const promotion = checkPromotion(view.period, [view.group]);
+  if (promotion.state !== "done") return { outcome: promotion };
   if (isSettled(view, endpoints)) return { outcome: done, found: view };
   // passes over two new zones may run at once, and the later one would replace the master
   const rivals =
@@ -197,6 +200,8 @@ async function ensurePeriod(
   const master = await observeMaster(ceph, site.realm, { ...member, group });
   if (master === undefined)
     return { outcome: waiting("SiteMissing", explainZone(site, { type: "noMaster" })) };
+  const allowed = await checkCommit(ceph, period);
+  if (allowed.state !== "done") return { outcome: allowed, remarks };
   const options = {
     commit: true,
     "yes-i-really-mean-it": succeedsDeletedMaster(period, group, zone.id),

@@ -38,6 +38,7 @@ import {
   isNameOfStore,
   storesOfZone,
 } from "../../rgw/joined-site.ts";
+import { checkCommit } from "../../rgw/promotion.ts";
 import {
   bucketDependents,
   bucketPlaces,
@@ -240,6 +241,8 @@ async function leaveRealm(
   const master = await observeMaster(ceph, site.realm, view);
   if (master === undefined || !(wasCommitted || view.group.zones.some((each) => each.id === id)))
     return done;
+  const allowed = await checkCommit(ceph, view.period);
+  if (allowed.state !== "done") return wasCommitted ? allowed : done;
   if (!master.isLocal) {
     // the master zone may also have accepted a commit whose answer was lost
     const pulled = await catchUp(act, place, master, view);

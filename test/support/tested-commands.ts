@@ -130,6 +130,20 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     Users: "test/e2e/long/task-pages.test.ts",
     Accounts: "test/e2e/long/task-pages.test.ts",
   },
+  // without Kubernetes: the test does by itself what the lines of kubectl ask for
+  "docs/sites/lost-master-zone.md": {
+    "1. See what the zone has": "test/e2e/long/master-zone-alone.test.ts",
+    "2. Mark the zone as the master": "test/e2e/long/master-zone-alone.test.ts",
+    "3. Commit, and restart the RGWs": "test/e2e/long/master-zone-alone.test.ts",
+    "1. Wait until it knows the new master": "test/e2e/long/master-zone-alone.test.ts",
+    "2. Copy the users and buckets": "test/e2e/long/master-zone-alone.test.ts",
+    "3. Wait for the copy": "test/e2e/long/master-zone-alone.test.ts",
+    "4. Copy the objects of new buckets": "test/e2e/long/master-zone-alone.test.ts",
+    "5. Save the buckets that were not copied": "test/e2e/long/master-zone-alone.test.ts",
+    "If the old master is lost for good": "test/e2e/long/master-zone-alone.test.ts",
+    "Move the master back": "test/e2e/long/master-zone-alone.test.ts",
+    "Cancel a promotion": "test/e2e/long/master-zone-alone.test.ts",
+  },
   "docs/sites/multisite.md": {
     "The master zone": "test/e2e/long/task-pages.test.ts",
     "The second zone": "test/e2e/long/task-pages.test.ts",

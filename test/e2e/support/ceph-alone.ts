@@ -89,3 +89,20 @@ export async function startCephAlone(
     },
   };
 }
+
+/** A preparation that starts a second cluster, for which the function `b` runs a program. */
+export const secondCluster = `
+fsid=$(cat /proc/sys/kernel/random/uuid) uuid=$(cat /proc/sys/kernel/random/uuid) address='[v2:127.0.0.1:3301]'
+sed -e "s/^fsid.*/fsid = $fsid/" -e "s/^mon_host.*/mon_host = $address/" /etc/ceph/ceph.conf >/etc/ceph/b.conf
+b() { "$1" --cluster b "\${@:2}"; }
+admin=/etc/ceph/b.client.admin.keyring
+mkdir -p /var/lib/ceph/mon/b-a /var/lib/ceph/osd/b-0
+ceph-authtool --create-keyring $admin --gen-key -n client.admin --cap mon 'allow *' --cap osd 'allow *' --cap mgr 'allow *'
+ceph-authtool --create-keyring /tmp/b-mon --gen-key -n mon. --cap mon 'allow *' --import-keyring $admin
+monmaptool --create --fsid "$fsid" --addv a "$address" /tmp/b-monmap
+b ceph-mon --mkfs -i a --monmap /tmp/b-monmap --keyring /tmp/b-mon
+b ceph-mon -i a --pid-file /tmp/b-mon.pid
+b ceph osd new "$uuid"
+b ceph auth get-or-create osd.0 mon 'allow profile osd' osd 'allow *' -o /var/lib/ceph/osd/b-0/keyring
+b ceph-osd -i 0 --mkfs --osd-uuid "$uuid"
+b ceph-osd -i 0 --pid-file /tmp/b-osd.pid`;

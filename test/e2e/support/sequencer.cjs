@@ -44,6 +44,7 @@ const alone = [
   "jest-alone",
   "late-answer",
   "manifests",
+  "master-zone-alone",
   "mds-failover-alone",
   "mirroring-alone",
   "object-lock-alone",

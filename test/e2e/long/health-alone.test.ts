@@ -1,10 +1,10 @@
-import { afterAll, beforeAll, describe, jest } from "@jest/globals";
+import { afterAll, beforeAll, describe, expect, jest } from "@jest/globals";
 import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { configDump, configSet } from "../../../src/ceph/commands/config.ts";
 import { type HealthSubject, healthContract } from "../../contract/health-contract.ts";
 import { healthWorld, lookAt, patchCluster } from "../../contract/health-world.ts";
 import { type CephAlone, startCephAlone } from "../support/ceph-alone.ts";
-import { rest } from "../support/eventually.ts";
+import { eventually, rest } from "../support/eventually.ts";
 
 const monFolder = "/var/lib/ceph/mon/ceph-a";
 
@@ -40,6 +40,25 @@ ceph osd pool application enable things rados
 echo hello | rados -p things put one -
 rados -p things setomapval two key value`;
 
+/**
+ * Scrubs the pool until Ceph has found the damage. The mgr accepts the request without knowing
+ * whether the OSD will act on it, so it is repeated.
+ */
+async function deepScrub(ceph: Ceph): Promise<void> {
+  const isInconsistent = async () => {
+    const { pg_stats } = await ceph.command<{ pg_stats: { state: string }[] }>({
+      prefix: "pg ls-by-pool",
+      poolstr: "things",
+    });
+    expect(pg_stats).toMatchObject([{ state: "active+clean+inconsistent" }]);
+  };
+  const scrub = async () => {
+    await ceph.command({ prefix: "osd pool deep-scrub", who: ["things"] });
+    await eventually("the PG is inconsistent", isInconsistent, { seconds: 30, everyMs: 2000 });
+  };
+  await eventually("a scrub has found the damage", scrub, { seconds: 120 });
+}
+
 jest.setTimeout(600_000);
 
 describe.each(["trixie", "sid"])("the health checks of the real Ceph of Debian %s:", (suite) => {
@@ -55,7 +74,10 @@ describe.each(["trixie", "sid"])("the health checks of the real Ceph of Debian %
       command: (command, options) =>
         alone.ceph.command(command, { ...options, timeoutMs: 120_000 }),
     };
-    const scrub = "ceph osd pool deep-scrub things";
+    const damage = async (how: string) => {
+      await shell(`ceph tell osd.1 ${how}`);
+      await deepScrub(ceph);
+    };
     const setAsTheOperatorDid = async () => {
       const options = (await configDump(world.ceph.admin())).filter(
         ({ name }) => name === "mon_data_avail_warn",
@@ -69,8 +91,8 @@ describe.each(["trixie", "sid"])("the health checks of the real Ceph of Debian %
         line.startsWith("kubectl")
           ? patchCluster(world, line).then(setAsTheOperatorDid)
           : shell(line.replace("jackdaw tools ", "")),
-      truncateCopy: () => shell(`ceph tell osd.1 truncobj things one 1; ${scrub}`),
-      changeCopy: () => shell(`ceph tell osd.1 setomapval things two key other; ${scrub}`),
+      truncateCopy: () => damage("truncobj things one 1"),
+      changeCopy: () => damage("setomapval things two key other"),
       fillMonDisk: (isFull) =>
         shell(
           `cd ${monFolder}; ${isFull ? "fallocate -l $(($(df --output=avail . | tail -1) - 110000))K filler" : "rm filler"}`,

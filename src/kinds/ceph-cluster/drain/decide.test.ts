@@ -51,6 +51,7 @@ describe("which OSDs a drain may evict", () => {
     ["any single OSD while all is well", any(1), all, { pgs: "clean" }],
     ["none while copies are missing", any(0), all],
     ["the same as before while PGs settle", { type: "asItIs" }, all, { pgs: "settling" }],
+    ["none while PGs settle after a drain", any(0), all, { pgs: "settling", open: "node1" }],
     [
       "one more than are down for long, whatever Pods of others are missing for now",
       any(2),

@@ -55,7 +55,7 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
       case "clean":
         return { type: "any", maxUnavailable: 1 };
       case "settling":
-        return { type: "asItIs" };
+        return whilePgsSettle(facts);
       case "unclean":
         return { type: "any", maxUnavailable: 0 };
     }
@@ -71,7 +71,7 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
   // it is up
   const lacksCopies = facts.pgs === "unclean" || away.some(({ data }) => data === "here");
   if (domain === undefined)
-    return lacksCopies ? { type: "any", maxUnavailable: 0 } : { type: "asItIs" };
+    return lacksCopies ? { type: "any", maxUnavailable: 0 } : whilePgsSettle(facts);
   if (facts.restMayStop === false) return { type: "any", maxUnavailable: 0 };
   const since = drainedSince(facts, domain);
   const until = since === undefined ? facts.now : since + facts.maintenanceMs;
@@ -92,6 +92,14 @@ export function decideDrain(facts: DrainFacts): DrainRegime {
       .filter((name) => name !== domain)
       .sort(),
   };
+}
+
+/**
+ * The budgets stay until the PGs show what is possible, but not those of a drain that has ended. If
+ * another domain has been away too, the PGs may need the OSDs that have just returned.
+ */
+function whilePgsSettle({ open }: DrainFacts): DrainRegime {
+  return open === undefined ? { type: "asItIs" } : { type: "any", maxUnavailable: 0 };
 }
 
 /** The domain that is being drained, or the first of several; undefined without a drain. */

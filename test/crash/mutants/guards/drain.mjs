@@ -16,6 +16,15 @@ const update = {
 /** The guards of drains, repairs and updates. */
 export const mutants = [
   {
+    name: "drain-stays-open-while-pgs-peer",
+    what: "a domain whose OSDs have returned stays open until the PGs have peered",
+    file: "src/kinds/ceph-cluster/drain/decide.ts",
+    find: "return open === undefined ?",
+    put: "return true ?",
+    test: "src/kinds/ceph-cluster/drain/decide.test.ts",
+    named: "settle after a drain",
+  },
+  {
     ...drain,
     ...slow,
     name: "drain-trusts-a-missing-mgr",

@@ -85,7 +85,7 @@ export function watchNeeds(life: Life): Watcher {
         ...unsafeBudgets(life),
         ...blockedDrains(life),
         ...deadOsds(life),
-        ...absentMons(life),
+        ...absentMons(life, lasted),
       ];
       // the operator owes nothing during a shutdown but to keep still
       const states = new Map(
@@ -217,7 +217,13 @@ function monsOut(life: Life): (readonly [id: string, node: Node])[] {
   });
 }
 
-function absentMons(life: Life): Lasting[] {
+function absentMons(life: Life, lasted: ReadonlyMap<string, number>): Lasting[] {
+  // a mon that was out before the others lost their quorum gets no new time
+  if (!hasQuorum(life.ceph))
+    return life.ceph.mons
+      .map(({ name }) => outOfQuorum(name))
+      .filter((what) => lasted.has(what))
+      .map((what) => [what, Number.POSITIVE_INFINITY]);
   const taken = new Set(
     life
       .pods("mon")

@@ -1,8 +1,14 @@
 import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 import { timeOf } from "../pod/pods.ts";
-import { matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
+import { isNodeReady, matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
 import { fenceTrouble, nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
+
+/** Whether a ready node still has the taint of an unready one, which Kubernetes is about to remove. */
+export function hasJustBecomeReady(node: Stored<Node>): boolean {
+  const keys = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
+  return isNodeReady(node) && node.spec?.taints?.some(({ key }) => keys.includes(key)) === true;
+}
 
 /**
  * Why a node accepts no new Pods with this placement; undefined if it does. `field` is the
@@ -31,6 +37,8 @@ export function nodeRefusal(
     };
   }
   const taint = untoleratedTaint(node, placement.tolerations ?? []);
+  if (taint !== undefined && hasJustBecomeReady(node))
+    return { what: "has just become ready, and is still tainted", since: undefined, help: [] };
   if (taint !== undefined)
     return {
       what: "has an untolerated taint",

@@ -231,6 +231,27 @@ test("a lost mon and its starting successor are no sign of a lost quorum", async
   expect((await lookAt(world)).state).toBe("fault");
 });
 
+test.each([
+  ["node.kubernetes.io/not-ready", "progress"],
+  ["example.com/reserved", "fault"],
+])("a ready node that the spec gains with the taint %s is %s", async (key, state) => {
+  const world = await createSettledWorld({ devices: oneDiskEach, nodes: 4 });
+  await world.clock.advance(3_600_000);
+  const taints = [{ key, effect: "NoExecute" as const }];
+  await world.kube.mergePatch(Node, { name: "node4" }, { spec: { taints } });
+  const nodes = [1, 2, 3, 4].map((n) => ({ name: `node${n}`, devices: [{ name: "sdb" }] }));
+  const storage = { useAllNodes: false, useAllDevices: false, nodes };
+  await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage } });
+  for (let pass = 0; pass < 4; pass += 1) {
+    await world.clock.advance(5000);
+    await world.reconcile(keyOf(namespace));
+  }
+
+  const status = await lookAt(world);
+  expect(screen(status)).toContain("node4");
+  expect(status.state).toBe(state);
+});
+
 describe("an election, in which Ceph is silent,", () => {
   async function silentAfter(mons: number, edit: (world: TestWorld) => Promise<unknown>) {
     const world = await createSettledWorld({ devices: oneDiskEach, nodes: 5 });

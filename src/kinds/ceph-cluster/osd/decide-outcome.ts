@@ -1,3 +1,5 @@
+import { hasJustBecomeReady } from "../../../daemons/diagnosis/node-refusal.ts";
+import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { selectionOf, selectsAnything } from "../../../api/ceph-cluster/device-selection.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import { judgeCopies } from "../../../ceph/pg-copies.ts";
@@ -107,6 +109,7 @@ function outcomeOfRest(findings: OsdFindings): Outcome {
     return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
   if (preparations.some((each) => each.state === "preparing" && each.hasStarted))
     return waiting("PreparingOSDs", sayPreparing(findings));
+  if (awaitsNewNode(findings)) return waiting("PreparingOSDs", sayDevicesRefused(findings));
   if (namesUnusable(findings))
     return blocked("DevicesRefused", sayDevicesRefused(findings), recheck.refusal);
   if (wanted.length === 0) {
@@ -117,6 +120,11 @@ function outcomeOfRest(findings: OsdFindings): Outcome {
   }
   // the step before reports daemons that wait for their turn
   return held !== undefined || pending.length > 0 ? notYet : done;
+}
+
+/** Whether the spec names a node that will accept Pods in a few seconds. */
+function awaitsNewNode({ world, unusable }: OsdFindings): boolean {
+  return world.nodes.filter(hasJustBecomeReady).some((node) => unusable.includes(hostnameOf(node)));
 }
 
 /** Whether the spec names a device or a node that the operator cannot use. */

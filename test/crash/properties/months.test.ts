@@ -51,6 +51,10 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [deed("update")],
     turns: [{ unanswered: "osd dump" }],
   },
+  "a drain that evicts the Pod of a Job": {
+    hardware: { ...hardware, pullMs: 3 * minute },
+    deeds: [{ ...deed("update", 0, 2 * minute), which: 0 }, deed("maintenance")],
+  },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };

@@ -8,7 +8,7 @@ import { isPodInTheWay, lacksRoom } from "../../../daemons/diagnosis/pod-trouble
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { generationOf, keyRecordOf } from "../../../daemons/key-record.ts";
 import { appOf } from "../../../daemons/labels.ts";
-import { labelled, withHostname } from "../../../daemons/lookups.ts";
+import { belongingTo, labelled, withHostname } from "../../../daemons/lookups.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../../daemons/mon-request.ts";
 import {
   hasEnded,
@@ -24,7 +24,15 @@ import {
   untoleratedTaint,
 } from "../../../daemons/pod/schedulable-nodes.ts";
 import { apps, closureOf } from "../../../kinds/ceph-cluster/for-commands.ts";
-import type { Deployment, KubeObject, Node, Pod, Stored } from "../../../kube/index.ts";
+import {
+  type Deployment,
+  type Job,
+  jobEnd,
+  type KubeObject,
+  type Node,
+  type Pod,
+  type Stored,
+} from "../../../kube/index.ts";
 import type { OperatorState } from "../rules/operator.ts";
 import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
@@ -200,6 +208,21 @@ export function awaitsScheduler(seen: Observed, pod: Pod): boolean {
 /** Whether a daemon's Pod waits for the end of a maintenance, or for the scheduler after it. */
 export const hasDrainedDaemons = (seen: Observed): boolean =>
   seen.pods.some((pod) => drainedNodesOf(seen, pod).length > 0 || awaitsScheduler(seen, pod));
+
+/** Whether a Job has just failed because a drain took its Pod. The operator then starts it again. */
+export function wasJobEvicted(
+  { causes, workloads, nodes, now }: Observed,
+  job: Stored<Job>,
+): boolean {
+  const failure = jobEnd(job, "Failed");
+  if (failure?.reason !== "BackoffLimitExceeded") return false;
+  const hasLostPod = belongingTo([...causes.jobPods, ...workloads.pods], job).every(
+    ({ metadata }) => metadata.deletionTimestamp !== undefined,
+  );
+  const isRecent = now - (timeOf(failure.lastTransitionTime) ?? 0) < handoverMs;
+  const isDraining = nodes.some((node) => now - (closureOf(node)?.since ?? 0) < patienceMs);
+  return hasLostPod && isRecent && isDraining;
+}
 
 /** Whether Kubernetes is replacing the operator's Pod, and nothing has gone wrong with that. */
 export function isOperatorStarting({ operator, now }: Observed, state: OperatorState): boolean {

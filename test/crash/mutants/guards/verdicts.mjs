@@ -101,6 +101,15 @@ export const mutants = [
     named: "starting successor",
   },
   {
+    name: "verdict-evicted-job-is-a-fault",
+    what: "a Job whose Pod a drain has evicted asks for help",
+    file: "src/cli/shared/diagnosis/problems/object-remedies.ts",
+    find: "wasJobEvicted(seen, job)",
+    put: "false",
+    test,
+    named: "Pod of a Job",
+  },
+  {
     name: "verdict-lost-node-has-no-name",
     what: "the problem of a lost node does not name it",
     file: "src/cli/shared/diagnosis/problems/daemons.ts",

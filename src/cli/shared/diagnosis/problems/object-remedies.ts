@@ -25,7 +25,7 @@ import { isRook, operatorLog } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { failingContainersOf } from "../involved.ts";
 import { isUnready, type Observed } from "../observe.ts";
-import { hasDrainedDaemons, scheduledAt } from "../planned-work.ts";
+import { hasDrainedDaemons, scheduledAt, wasJobEvicted } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, unseen } from "../rook/status.ts";
@@ -161,7 +161,7 @@ function jobRemedy(seen: Observed, { object, reason }: ObjectState): Remedy | un
       job,
       appOf(job) === apps.version ? versionFields : prepareFields,
     );
-    if (found === undefined) continue;
+    if (found === undefined || wasJobEvicted(seen, job)) continue;
     const trouble = explainOsdExit(found);
     const describe = advise("for details", command`kubectl describe job ${job.metadata.name}`);
     const fallback = belongingTo(pods, job).some(lacksImage) ? adviseEdit(object) : describe;

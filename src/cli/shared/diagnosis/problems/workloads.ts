@@ -28,7 +28,7 @@ import { ownFields } from "../../rules/operator.ts";
 import { topicOf } from "../applications/cause.ts";
 import { lastTimeOf } from "../applications/waits.ts";
 import { isUnready, type Observed } from "../observe.ts";
-import { hasJustReturned } from "../planned-work.ts";
+import { hasJustReturned, wasJobEvicted } from "../planned-work.ts";
 import type { Problem } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook } from "../rook/status.ts";
@@ -212,7 +212,7 @@ function jobTroubles(seen: Observed, pods: readonly Stored<Pod>[]) {
       return [];
     const hasFailedLongAgo =
       now - (timeOf(jobEnd(object, "Failed")?.lastTransitionTime) ?? now) > rememberedMs;
-    return hasFailedLongAgo
+    return hasFailedLongAgo || wasJobEvicted(seen, object)
       ? []
       : {
           object,

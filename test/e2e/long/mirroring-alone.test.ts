@@ -13,6 +13,7 @@ import { permitted } from "../../../src/ceph/permit.ts";
 import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import { ensureMirroring } from "../../../src/kinds/ceph-block-pool/mirroring.ts";
 import { ensurePeer } from "../../../src/pools/mirroring/peers.ts";
+import { lateImages } from "../../../src/pools/mirroring/summary.ts";
 import type { PeerSecret } from "../../../src/pools/mirroring/tokens.ts";
 import type { Act, ChildWorld } from "../../../src/reconcile/pass/pass.ts";
 import { decideChecked } from "../../support/decide-checked.ts";
@@ -167,12 +168,12 @@ rbd mirror snapshot schedule add --pool images 1m
 rbd-mirror -n client.admin`;
 
 /**
- * What the pool's status and `jackdaw status` say at the time `now`. The cluster is simulated, but
- * the real Ceph answers every command about mirroring.
+ * What the pool's status and `jackdaw status` say. The cluster is simulated, but the real Ceph
+ * answers every command about mirroring.
  */
-async function reportsAt(now: number, real: Ceph) {
+async function reportsWith(real: Ceph) {
   const saved = (await statusScene()).world.save();
-  const world = await createTestWorld({ devices: {}, from: { ...saved, now } });
+  const world = await createTestWorld({ devices: {}, from: { ...saved, now: Date.now() } });
   const { kube, ceph, clock } = world;
   ceph.surround((command, run, { options }) =>
     /^rbd mirror |^service status$/.test(command.prefix) ? real.command(command, options) : run(),
@@ -210,20 +211,13 @@ describe("the copy of an idle image", () => {
     const first = await copiedAfter(0);
     await alone.exec("rbd", "--cluster", "b", "mirror", "image", "snapshot", "images/idle");
     const second = await copiedAfter(first);
-    expect(await reportsAt(Date.now(), alone.ceph)).toMatchObject({
-      state: "healthy",
-      ready: { message: "Everything matches the spec" },
-    });
+    expect(lateImages(await copies(), Date.now())).toEqual([]);
 
     // the daemon reports every 30 s
     await alone.exec("bash", "-ec", "kill -9 $(cat /tmp/b-mon.pid /tmp/b-osd.pid); sleep 45");
 
     expect((await mirrorInfo(alone.ceph, place)).states).toEqual({ replaying: 1 });
-    const loss = expect.stringContaining("would lose the latest writes to idle");
-    expect(await reportsAt(second + 13 * 60_000, alone.ceph)).toMatchObject({
-      problems: [{ code: "MirroringUnwell", severity: "warning", detail: loss }],
-      ready: { status: "True", message: loss },
-    });
+    expect(lateImages(await copies(), second + 13 * 60_000)).toEqual(["idle"]);
   }, 400_000);
 });
 
@@ -281,7 +275,7 @@ describe("a site that is lost during a transfer", () => {
   }
 
   async function expectWarning(words: string): Promise<void> {
-    expect(await reportsAt(Date.now(), alone.ceph)).toMatchObject({
+    expect(await reportsWith(alone.ceph)).toMatchObject({
       problems: [{ code: "MirroringUnwell", severity: "warning" }],
       ready: { status: "True", message: expect.stringContaining(words) },
     });

@@ -81,6 +81,7 @@ const inspection: readonly Remedy[] = [
     after: "ceph pg ls laggy --format json",
     prints: /"pg_ready":true/,
   },
+  { command: "ceph pg repeer PG", after: "ceph pg 1.0 query", prints: /"state": "active/ },
   { command: "ceph osd pool ls detail", prints: /'images' replicated size 3/ },
   { command: "ceph osd dump", prints: /nearfull_ratio/ },
   { command: "ceph osd tree", prints: /host node2/ },

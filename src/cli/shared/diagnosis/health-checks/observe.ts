@@ -82,7 +82,9 @@ export async function observeChecks(
   const mayLackPlaces = pgmap.pgs_by_state.some(({ state_name }) =>
     /undersized|unknown|incomplete|clean.*remapped/.test(state_name),
   );
-  if (heard.length === 0 && !lacksOsds && !mayLackPlaces) return { raised: [] };
+  // nor for a laggy one
+  const isLaggy = pgmap.pgs_by_state.some(({ state_name }) => state_name.includes("laggy"));
+  if (heard.length === 0 && !lacksOsds && !mayLackPlaces && !isLaggy) return { raised: [] };
   const has = (pattern: RegExp) => heard.some(([code]) => pattern.test(code));
   const lacksSpace = mgrmap.available && has(/^OSD_(NEAR|BACKFILL)?FULL$/);
   const [detailed, osdMap, crush, fsMap, use, isOn, crashes = []] = await Promise.all([
@@ -105,7 +107,7 @@ export async function observeChecks(
   });
   const [scrubs, osdsChangedAt] = await Promise.all([
     observeScrubs(ceph, raised),
-    osdMap !== undefined && (lacksOsds || has(/^PG_DEGRADED$/))
+    osdMap !== undefined && (lacksOsds || isLaggy || has(/^PG_DEGRADED$/))
       ? lastChangeOf(ceph, osdMap)
       : undefined,
   ]);

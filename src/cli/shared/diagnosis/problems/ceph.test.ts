@@ -97,6 +97,15 @@ test.each([
   },
 );
 
+test("laggy PGs without any health check are progress just after an OSD has come", async () => {
+  const { world, look } = await statusScene();
+  showPgs(world, { "active+clean": 30, "active+clean+laggy": 2 }, { num_pgs: 32 });
+  const status = await look();
+
+  expect(status.problems[0]).toMatchObject({ severity: "progress", code: "PlacementGroupsLaggy" });
+  expect(commandsOf(status)).toContain("jackdaw tools ceph pg repeer PG");
+});
+
 test("PGs that are still undersized just after their OSD has returned are progress", async () => {
   const { world, kube, look } = await statusScene();
   await world.clock.advance(120_000);

@@ -189,6 +189,8 @@ export function laggyProblems(status: CephStatus, around: Surroundings, now: num
       "check the network with its MTU, and the load and clocks of these OSDs' nodes",
       command`ceph pg ls laggy`,
     ),
+    // a PG that has moved to a new OSD can lack its lease until the next OSD map
+    advise("if they stay laggy on a new OSD, let one peer again", command`ceph pg repeer PG`),
   ];
   return [
     {

@@ -26,7 +26,8 @@ const deploymentsOf = (life: Life, type: "mon" | "osd") =>
     .list(Deployment, namespace)
     .filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
 
-const boundOn = (life: Life, node: string, type: "mon" | "osd") =>
+/** The Deployments of this type that can run only on that node. */
+export const boundOn = (life: Life, node: string, type: "mon" | "osd") =>
   deploymentsOf(life, type).filter((each) => boundTo(each) === node);
 
 const disksOn = (life: Life, node: string) =>

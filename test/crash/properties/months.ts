@@ -32,7 +32,7 @@ import {
   second,
 } from "./months-life.ts";
 import { lacksOf, watchNeeds } from "./months-needs.ts";
-import { growFromOneNode, shapeErrands } from "./months-shapes.ts";
+import { boundOn, growFromOneNode, shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
 
 /** Something that happens to a cluster. */
@@ -118,7 +118,10 @@ const errands = {
     for (const pod of life.pods("osd"))
       if (names.includes(pod.spec?.nodeName ?? "")) life.user.remove(Pod, pod);
     yield forMs;
-    for (const name of names) if (name !== life.leaving) cordon(life.user, name, false);
+    // a node that leaves needs its OSDs until they are removed
+    const staysClosed = (name: string) =>
+      name === life.leaving && boundOn(life, name, "osd").length === 0;
+    for (const name of names) if (!staysClosed(name)) cordon(life.user, name, false);
   },
   *pendingPodsAreDeleted(life: Life): Errand {
     life.note("the Pods without a node are deleted");

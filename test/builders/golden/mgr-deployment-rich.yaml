@@ -196,8 +196,8 @@ spec:
               value: --public-addr
             - name: MGR_ID
               value: a
-            - name: HAS_PEERS
-              value: "true"
+            - name: HAND_OVER
+              value: <hand-over.py>
             - name: CEPH_ARGS
               value: --mon-host $(ROOK_CEPH_MON_HOST) --keyring /etc/ceph/keyring-store/keyring
           ports:

@@ -95,7 +95,9 @@ export async function expectThrottledDiskNamed(operator: "Jackdaw" | "Rook"): Pr
     expect(problem?.evidence).toEqual([
       `osd.${disk.osd}: node node2, disk /dev/${disk.device} (node2-disk0)`,
       // a disk that takes seconds needs only two readings
-      expect.stringMatching(/^a write took (\d{3,}, )*\d{3,} and \d{3,} ms; on the other disks, \d/),
+      expect.stringMatching(
+        /^a write took (\d{3,}, )*\d{3,} and \d{3,} ms; on the other disks, \d/,
+      ),
     ]);
     expect(table.match(/^node\d(?=.* \d+ms )/gm)).toEqual(["node2"]);
   } finally {

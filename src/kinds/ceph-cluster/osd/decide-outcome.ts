@@ -1,10 +1,10 @@
-import { hasJustBecomeReady } from "../../../daemons/diagnosis/node-refusal.ts";
-import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { selectionOf, selectsAnything } from "../../../api/ceph-cluster/device-selection.ts";
 import type { OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import { judgeCopies } from "../../../ceph/pg-copies.ts";
+import { hasJustBecomeReady } from "../../../daemons/diagnosis/node-refusal.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";

@@ -74,7 +74,7 @@ describe("a CephObjectStore", () => {
     const { template } = await scene();
     const { command = [], env = [] } = (await template())?.spec?.containers[0] ?? {};
 
-    const parts = /--admin-socket=\/run\/ceph\/ceph-client\.(.*)\.asok/
+    const parts = /socket=\/run\/ceph\/ceph-client\.(.*)\.asok/
       .exec(command.join(" "))?.[1]
       ?.split(".");
     expect([parts?.[0], parts?.[3]]).toEqual(["rgw", expect.stringMatching(/^\$+POD_NAME$/)]);

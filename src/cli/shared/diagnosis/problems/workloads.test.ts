@@ -313,7 +313,13 @@ describe("a cluster is healthy with", () => {
 
 test.each([
   ["OK", { syncing: 1, replaying: 2 }, "rx-tx", "healthy", /^$/],
-  ["OK", { syncing: 1, unknown: 1 }, "rx-tx", "warning", /rbd mirror pool status/],
+  [
+    "OK",
+    { syncing: 1, unknown: 1 },
+    "rx-tx",
+    "warning",
+    /^check that the other cluster runs.*; rbd mirror pool status/,
+  ],
   ["WARNING", { syncing: 1 }, "rx-tx", "warning", /needs a CephRBDMirror/],
   ["WARNING", { syncing: 1 }, "tx-only", "healthy", /^$/],
 ])(

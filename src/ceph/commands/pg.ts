@@ -83,7 +83,19 @@ export async function pgsOfPool(ceph: Ceph, pool: string): Promise<PoolPg[] | un
   }));
 }
 
-/** The answer of `pg ls-by-osd` and `pg ls-by-pool`. */
+/** The PGs that hold back their clients' requests for lack of a lease. Requires an active mgr. */
+export async function laggyPgs(ceph: Ceph): Promise<readonly Omit<MappedPg, "up">[]> {
+  const command = { prefix: "pg ls", states: ["laggy"] };
+  const { pg_stats = [] } = await ceph.command<PgList>(command, { target: "mgr" });
+  return pg_stats;
+}
+
+/** Lets a PG peer again, by a new OSD map. `EAGAIN` if fewer than two OSDs are up. */
+export async function repeer(ceph: Ceph, pgid: string): Promise<void> {
+  await ceph.command({ prefix: "pg repeer", pgid });
+}
+
+/** The answer of `pg ls`, `pg ls-by-osd` and `pg ls-by-pool`. */
 interface PgList {
   readonly pg_ready?: boolean;
   readonly pg_stats?: readonly ListedPg[];

@@ -23,6 +23,7 @@ import { ensureProtocols } from "./mon/network/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
 import { areMgrsDone, areMonsDone, areOsdsDone, hasNextKeys, mayCreateOsds } from "./order.ts";
+import { freeLaggyPgs } from "./osd/laggy-pgs.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkKeyStore, checkPassphrases, ensureOsds } from "./osd/step.ts";
 import type { Deletion } from "./pass/deletion.ts";
@@ -112,6 +113,7 @@ export async function reconcileCluster(
     { before: osds },
   );
   const osdsAreDone = areOsdsDone(osds, release);
+  await run("laggy pgs", (world) => freeLaggyPgs(world, act, osds.found?.dump));
 
   await run("stretch mode", (world) =>
     ensureStretchMode(world, act, { state: stretch.found, osdsAreDone }),

@@ -42,6 +42,7 @@ const alone = [
   "gateways",
   "guards-alone",
   "jest-alone",
+  "laggy-pgs-alone",
   "late-answer",
   "manifests",
   "master-zone-alone",

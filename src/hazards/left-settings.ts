@@ -52,7 +52,7 @@ export function leftNetworks(
 export function helpWithLeftNetwork(setting: ConfigSetting): Advice {
   const { name, value } = setting;
   return advise(
-    `the mons have ${name} ${visible(value)}, which the spec does not ask for, and a daemon that follows it cannot start without an address there; add it to network.addressRanges, or remove it`,
+    `the mons have ${name} ${visible(value)}, which the spec does not ask for, and a daemon that follows it cannot start without an address there; add it to network.addressRanges, or remove it and restart the OSDs one at a time`,
     command`ceph config rm ${settingOwner(setting)} ${name}`,
   );
 }

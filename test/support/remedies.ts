@@ -83,6 +83,7 @@ const inspection: readonly Remedy[] = [
   },
   { command: "ceph pg repeer PG", after: "ceph pg 1.0 query", prints: /"state": "active/ },
   { command: "ceph osd pool ls detail", prints: /'images' replicated size 3/ },
+  { command: "ceph mon dump", prints: /mon\.a/ },
   { command: "ceph osd dump", prints: /nearfull_ratio/ },
   { command: "ceph osd tree", prints: /host node2/ },
   { command: "ceph osd pool autoscale-status", prints: /^images /m },

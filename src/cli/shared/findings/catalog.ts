@@ -291,7 +291,8 @@ export const catalog = {
     PlacementGroupsLaggy: {
       meaning:
         "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have come or gone in the last minute.",
-      remedy: "Check the network, load and clocks of their nodes.",
+      remedy:
+        "Check the network, load and clocks of their nodes. If they stay laggy on a new OSD, run `ceph pg repeer PG` for one of them; the operator does that in pools with one copy.",
     },
     DiskSlow: {
       meaning: "A disk stays far slower than the other disks of its class, and writes wait for it.",

@@ -4,6 +4,7 @@
 
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { laggyPgs, repeer } from "../../../ceph/commands/pg.ts";
+import { parseStamp } from "../../../ceph/stamp.ts";
 import { doneFor, recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { done, type Outcome } from "../pass/outcome.ts";
@@ -29,7 +30,7 @@ export async function freeLaggyPgs(
   const canMove = osdmap.num_up_osds > 1 && osdMap.pools.some(({ size }) => size === 1);
   if (!canMove || !mgrmap.available) return done;
 
-  const mapAgeMs = now - Date.parse(osdMap.modified);
+  const mapAgeMs = now - (parseStamp(osdMap.modified) ?? 0);
   const hasLaggy = pgmap.pgs_by_state.some(({ state_name }) => state_name.includes("laggy"));
   if (hasLaggy && mapAgeMs >= reportMs) {
     const stuck = (await laggyPgs(act.ceph)).find(

@@ -190,7 +190,10 @@ export function laggyProblems(status: CephStatus, around: Surroundings, now: num
       command`ceph pg ls laggy`,
     ),
     // a PG that has moved to a new OSD can lack its lease until the next OSD map
-    advise("if they stay laggy on a new OSD, let one peer again", command`ceph pg repeer PG`),
+    advise(
+      "if they stay laggy on a new OSD for over a minute, let one peer again",
+      command`ceph pg repeer PG`,
+    ),
   ];
   return [
     {

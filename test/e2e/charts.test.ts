@@ -12,6 +12,7 @@ import {
   namesOf,
   waitForCharts,
 } from "./support/chart-release.ts";
+import { whenCrdsAreEstablished } from "./support/established.ts";
 import { eventually } from "./support/eventually.ts";
 import { helmPrograms } from "./support/helm.ts";
 import { applyObjects, getObject, kubectl } from "./support/kubectl.ts";
@@ -57,7 +58,7 @@ describe("a cluster that Helm 4 installs", () => {
       nodes.push({ name: `node${node}`, devices: [{ name: await testCluster.addDisk(node) }] });
     await testCluster.loadImage(testCluster.operatorImage);
     await applyObjects(serviceMonitorDefinition, prometheusRuleDefinition);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=30s"]);
+    await whenCrdsAreEstablished();
   });
 
   afterAll(async () => {

@@ -6,6 +6,7 @@ import type { Pod } from "../../../src/kube/index.ts";
 import { nodeGateSpec } from "../../support/node-gate.ts";
 import { deployToolbox } from "../support/ceph-cluster.ts";
 import { addCsiImages, patchDrivers } from "../support/csi-cluster.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { kernelNode, onEitherKernelNode } from "../support/kernel-node.ts";
 import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
@@ -54,8 +55,9 @@ export async function startNodes(count: number, tars: readonly string[] = []): P
 /** Installs the operator and the drivers from the reader's manifests, or those in a subfolder. */
 export async function installJackdaw(reader: Reader, folder = ".", tag = "dev"): Promise<void> {
   await reader.do(`cd ${folder}/manifests
-    kubectl apply --server-side -f crds.yaml -f csi-crds.yaml -f common.yaml
-    kubectl wait --for=condition=Established crd --all
+    kubectl apply --server-side -f crds.yaml -f csi-crds.yaml -f common.yaml`);
+  await whenCrdsAreEstablished();
+  await reader.do(`cd ${folder}/manifests
     sed 's/operator:dev/operator:${tag}/' operator.yaml | kubectl apply --server-side -f -
     kubectl apply --server-side -f bucket-claims.yaml -f csi.yaml`);
   await keepPluginsOnKernelNodes();

@@ -2,6 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { helm } from "../support/helm.ts";
 import { kernelNode } from "../support/kernel-node.ts";
 import { applyText, kubectl } from "../support/kubectl.ts";
@@ -38,8 +39,7 @@ export async function installVolSync(): Promise<void> {
   const socket = join(testCluster.state, "node1/containerd.sock");
   await run("ctr", ["-a", socket, "-n", "k8s.io", "image", "import", archive], { seconds: 300 });
   await kernelNode.load([moverArchive]);
-  const crd = "crd/volumesnapshotclasses.snapshot.storage.k8s.io";
-  await kubectl(["wait", "--for=condition=Established", crd]);
+  await whenCrdsAreEstablished();
   await kubectl(["apply", "-f", join(top, "manifests/snapshot-classes.yaml")]);
   const options = ["--namespace=volsync-system", "--create-namespace", "--wait", "--values=-"];
   await helm(["upgrade", "--install", "volsync", chart, ...options], {

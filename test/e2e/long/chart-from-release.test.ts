@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { type ChartName, chart, helmVersions } from "../support/helm.ts";
 import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { run } from "../support/run.ts";
@@ -88,7 +89,7 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
 
   async function install({ helm, kubectl }: HelmBench, operatorValues: object): Promise<void> {
     await helm(["install", ...former("rook-ceph"), "--create-namespace"], operatorValues);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+    await whenCrdsAreEstablished(kubectl);
     await helm(["install", ...former("rook-ceph-cluster")], clusterValues);
   }
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { stringify } from "yaml";
 import type { KubeObject } from "../../../src/kube/object.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { helm, chart as ownChart } from "../support/helm.ts";
 import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -68,7 +69,7 @@ describe("a release of Rook's chart", () => {
 
   test("keeps Rook's kinds and their objects during an upgrade to Jackdaw's chart, and during the rollback", async () => {
     await helm(["install", "rook-ceph", chart, "--create-namespace"]);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=30s"]);
+    await whenCrdsAreEstablished();
     const store = {
       apiVersion: "ceph.rook.io/v1",
       kind: "CephObjectStore",

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helmVersions } from "../support/helm.ts";
 import { withHelmBench } from "../support/helm-bench.ts";
 
@@ -24,7 +25,7 @@ test.each(helmVersions)(
         kubectl(["get", resources, "--output=custom-columns=:metadata.name,:metadata.uid"]);
       await kubectl(["create", "namespace", "rook-ceph"]);
       await shell("kubectl create -f manifests/crds.yaml");
-      await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=100s"]);
+      await whenCrdsAreEstablished(kubectl);
       await helm(["install", ...release], withPools("old"));
       await helm(["upgrade", ...release], withPools("old", "new"));
       expect(Object.keys(await list("cephblockpools"))).toEqual(["new", "old"]);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import type { KubeObject } from "../../../src/kube/object.ts";
-import { eventually } from "../support/eventually.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helmVersions } from "../support/helm.ts";
 import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { namespace } from "../support/operator.ts";
@@ -16,10 +16,7 @@ const own = { leaseDuration: 15, renewDeadline: 10, retryPeriod: 2 };
 
 async function installOperator({ helm, kubectl }: HelmBench): Promise<void> {
   await helm(["install", "rook-ceph", chart("rook-ceph"), "--create-namespace"]);
-  // kubectl fails for a CRD that has no conditions yet
-  await eventually("the CRDs are established", () =>
-    kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]),
-  );
+  await whenCrdsAreEstablished(kubectl);
 }
 
 /** Installs or upgrades the cluster's chart, and resolves with the Leases of RBD and CephFS. */

@@ -1,6 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { prometheusRuleDefinition } from "../../support/prometheus-rule-definition.ts";
 import { serviceMonitorDefinition } from "../../support/service-monitor-definition.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helmVersions } from "../support/helm.ts";
 import { withHelmBench } from "../support/helm-bench.ts";
 
@@ -26,7 +27,7 @@ test.each(helmVersions)(
 
       for (const definition of [serviceMonitorDefinition, prometheusRuleDefinition])
         await kubectl(["create", "--filename=-"], definition);
-      await kubectl(["wait", "crd", "--all", "--for=condition=Established"]);
+      await whenCrdsAreEstablished(kubectl);
       await shell(`kubectl apply -f ${manifest}`);
       expect(await upgrade()).toContain("not its own: Service rook-ceph-operator, ServiceMonitor");
       expect(await ownedByHelm()).toBe(0);

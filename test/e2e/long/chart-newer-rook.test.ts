@@ -2,7 +2,7 @@ import { describe, expect, jest, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { ConfigMap, Deployment } from "../../../src/kube/index.ts";
-import { eventually } from "../support/eventually.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helm as helmAlone, helmVersions } from "../support/helm.ts";
 import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { namespace } from "../support/operator.ts";
@@ -194,12 +194,7 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
         "--set",
         "csi.installCsiOperator=false",
       ]);
-      // kubectl fails at once for a CRD that has no conditions yet
-      await eventually(
-        "the kinds are served",
-        () => kubectl(["wait", "crd", "--all", "--for=condition=Established"]),
-        { seconds: 120 },
-      );
+      await whenCrdsAreEstablished(kubectl);
       const spec = {
         metadataPool: { replicated: { size: 3 } },
         dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },

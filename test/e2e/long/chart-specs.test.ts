@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { dropped, ends } from "../../real-specs/ends.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { foreignCrds } from "../support/foreign-crds.ts";
 import { chart, helm } from "../support/helm.ts";
 import { kubectl } from "../support/kubectl.ts";
@@ -75,7 +76,7 @@ describe("the cluster chart with the spec of a real cluster", () => {
     await testCluster.up(1);
     const files = [join(top, "manifests/crds.yaml"), ...(await foreignCrds())];
     await kubectl(["apply", "--server-side", ...files.flatMap((file) => ["-f", file])]);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+    await whenCrdsAreEstablished();
     await kubectl(["create", "namespace", namespace]);
   });
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helmVersions } from "../support/helm.ts";
 import { withHelmBench } from "../support/helm-bench.ts";
 import { top } from "../support/test-cluster.ts";
@@ -65,7 +66,7 @@ describe.each(helmVersions)("with Helm %i", (version) => {
   test("constraints that a user applied stay the user's, and the chart creates the missing ones", () =>
     withHelmBench(version, async ({ helm, kubectl, list }) => {
       await kubectl(["create", "--filename=-"], constraintsDefinition);
-      await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+      await whenCrdsAreEstablished(kubectl);
       await kubectl(["apply", "--filename", join(top, "manifests/openshift.yaml")]);
       await kubectl(["delete", "securitycontextconstraints", "rook-ceph-csi"]);
       const before = await list("securitycontextconstraints");
@@ -87,7 +88,7 @@ describe.each(helmVersions)("with Helm %i", (version) => {
         metadata: { name },
         spec: {},
       });
-      await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+      await whenCrdsAreEstablished(kubectl);
       expect(await helm(["install", ...clusterRelease])).toContain(`Driver ${name} (no release)`);
       expect(await list("drivers.csi.ceph.io")).toEqual({});
 

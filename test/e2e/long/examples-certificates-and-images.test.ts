@@ -9,6 +9,7 @@ import { buildahImage, gitImage } from "../../../src/examples/images/build-job.t
 import { type Ensure, Image } from "../../../src/examples/images/kinds.ts";
 import type { Secret } from "../../../src/kube/index.ts";
 import { currentCondition } from "../../../src/runtime/index.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { installPackage } from "../support/install-package.ts";
 import { applyObjects, applyText, getObject, kubectl, listObjects } from "../support/kubectl.ts";
@@ -51,7 +52,7 @@ async function startExample(name: string): Promise<void> {
       .filter((object) => !/^kind: Deployment$/m.test(object))
       .join("---\n"),
   );
-  await kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+  await whenCrdsAreEstablished();
   const token = (await kubectl(["create", "token", name, "-n", `${name}-system`])).trim();
   const cluster = {
     server: `https://${host}:6443`,

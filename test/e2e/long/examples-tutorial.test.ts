@@ -21,6 +21,7 @@ import { selectorsContract } from "../../contract/selectors-contract.ts";
 import { filesOfPage } from "../../examples/page-files.ts";
 import { commandBlocks } from "../../support/command-blocks.ts";
 import { Demo } from "../support/demo.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyText, kubectl } from "../support/kubectl.ts";
 import { run } from "../support/run.ts";
@@ -170,9 +171,8 @@ describe("the tutorial", () => {
 test("the operator of docs/controllers/runtime.md works", async () => {
   const code = filesOfPage("docs/controllers/runtime.md").get("greeter.ts") ?? "";
   await folder.write("greeter.ts", code);
-  await type(
-    "node greeter.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/greetings.example.org",
-  );
+  await type("node greeter.ts crds | kubectl apply -f -");
+  await whenCrdsAreEstablished();
   await during("node greeter.ts", async () => {
     await applyText(
       "---\n{ apiVersion: example.org/v1, kind: Greeting, metadata: { name: hello }, spec: { text: Hello } }\n",
@@ -194,9 +194,8 @@ test("rollout moves replicas one by one, and waits for a deleted Pod", async () 
       .sort((a, b) => a - b);
   const pods = () => stored.list(Pod, { namespace: "default" });
   await type(`mkdir rollout; cp '${top}'/src/examples/rollout/{main,rollout,decide}.ts rollout`);
-  await type(
-    "node rollout/main.ts crds | kubectl apply -f - && kubectl wait --for=condition=Established crd/rollouts.apps.example.org",
-  );
+  await type("node rollout/main.ts crds | kubectl apply -f -");
+  await whenCrdsAreEstablished();
   await during("node rollout/main.ts", async () => {
     await kube.create(
       Rollout,
@@ -272,7 +271,7 @@ test("the API server accepts the CRD of a cluster-scoped kind with many types, a
     }),
   });
   await kube.create(CustomResourceDefinition, Sampler.crd());
-  await kubectl(["wait", "--for=condition=Established", "crd/samplers.example.org"]);
+  await whenCrdsAreEstablished();
   const given = {
     mail: "a@example.org",
     url: "https://example.org",

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { applyObjects, kubectl } from "../support/kubectl.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 
@@ -11,7 +12,7 @@ describe("an optional field on which data depends", () => {
     await testCluster.up(1);
     const crds = join(top, "manifests/crds.yaml");
     await kubectl(["apply", "--server-side", "-f", crds]);
-    await kubectl(["wait", "--for=condition=Established", "-f", crds]);
+    await whenCrdsAreEstablished();
   });
 
   afterAll(() => testCluster.down());

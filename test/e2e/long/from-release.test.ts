@@ -14,6 +14,7 @@ import {
   waitForReady,
 } from "../support/ceph-cluster.ts";
 import { endClientLoad, startClientLoad } from "../support/client-load.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { fuseClient } from "../support/fuse-client.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
@@ -54,7 +55,7 @@ async function deployRelease(commit: string): Promise<void> {
       await kubectl(["apply", "--server-side", "-f", "-"], { input });
     }
   });
-  await kubectl(["wait", "--for=condition=Established", "--timeout=30s", "crd", "--all"]);
+  await whenCrdsAreEstablished();
   await operator.available();
 }
 

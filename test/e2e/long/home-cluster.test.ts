@@ -13,6 +13,7 @@ import {
   waitForCharts,
 } from "../support/chart-release.ts";
 import { openDashboard } from "../support/dashboard.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { foreignCrds } from "../support/foreign-crds.ts";
 import { chart, helm } from "../support/helm.ts";
@@ -44,9 +45,7 @@ describe("the typical home cluster, installed by Helm", () => {
     await testCluster.addDisk(1);
     await testCluster.loadImage(testCluster.operatorImage);
     await kubectl(["apply", "--server-side", ...crds.flatMap((file) => ["-f", file])]);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"], {
-      seconds: 70,
-    });
+    await whenCrdsAreEstablished();
   });
 
   afterAll(async () => {

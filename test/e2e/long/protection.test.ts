@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { commandsOf } from "../support/reader.ts";
@@ -45,7 +46,7 @@ test("the policy keeps a cluster's namespace and the CRDs until the CephCluster 
     expect(await tryToDelete(bench, "namespace/rook-ceph")).toBe("allowed");
 
     await shell("kubectl apply --server-side -f manifests/crds.yaml -f manifests/csi-crds.yaml");
-    await kubectl(["wait", "--for=condition=Established", "crd", "--all"]);
+    await whenCrdsAreEstablished(kubectl);
     const metadata = { name: "my-cluster", finalizers: ["cephcluster.ceph.rook.io"] };
     await kubectl(["create", "-f", "-"], {
       apiVersion: "ceph.rook.io/v1",
@@ -102,7 +103,7 @@ test("the chart's policy keeps the release's namespace, also while the CephClust
     await shell(
       "kubectl create namespace rook-ceph; kubectl apply --server-side -f manifests/crds.yaml",
     );
-    await shell("kubectl wait --for=condition=Established crd --all");
+    await whenCrdsAreEstablished(bench.kubectl);
     await helm(install, values);
     expect(await list("validatingadmissionpolicies")).toEqual({});
 

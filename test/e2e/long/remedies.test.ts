@@ -7,6 +7,7 @@ import {
   toolbox,
   waitForReady,
 } from "../support/ceph-cluster.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, helm } from "../support/helm.ts";
 import { applyText, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -144,11 +145,7 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
 
   test("oc, with kubectl in its place: replaces the constraints of Rook's chart", async () => {
     await applyText(constraints.kind);
-    await kubectl([
-      "wait",
-      "--for=condition=Established",
-      "crd/securitycontextconstraints.security.openshift.io",
-    ]);
+    await whenCrdsAreEstablished();
     await applyText(constraints.objects);
 
     for (const command of inlineCommands("docs/install.md", "oc"))

@@ -5,6 +5,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../support/established.ts";
 import { eventually } from "../support/eventually.ts";
 import { freePort, type HelmBench, withHelmBench } from "../support/helm-bench.ts";
 import { commandsOf } from "../support/reader.ts";
@@ -60,8 +61,8 @@ async function tryMetrics(bench: HelmBench): Promise<void> {
 test("the commands give a tenant only its kinds, create the policies, and close only the metrics", async () => {
   await withHelmBench(4, async (bench) => {
     await bench.shell(`kubectl apply --server-side -f manifests/crds.yaml -f manifests/common.yaml
-kubectl apply -f manifests/operator.yaml
-kubectl wait --for=condition=Established crd --all`);
+kubectl apply -f manifests/operator.yaml`);
+    await whenCrdsAreEstablished(bench.kubectl);
 
     await tryTenant(bench);
     await tryPolicies(bench);

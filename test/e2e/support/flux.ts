@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { expect } from "@jest/globals";
 import type { KubeObject } from "../../../src/kube/object.ts";
 import { mergePatch } from "../../../src/simkube/api/merge-patch.ts";
+import { whenCrdsAreEstablished } from "./established.ts";
 import { eventually } from "./eventually.ts";
 import { freePort } from "./helm-bench.ts";
 import { namespace } from "./operator.ts";
@@ -83,9 +84,7 @@ export class Flux {
       await run("git", ["init", "--initial-branch=main", join(folder, name)]);
     const crds = `--filename=${join(programs, "crds")}`;
     await flux.kubectl(["apply", "--server-side", crds]);
-    await eventually("Flux's kinds are served", () =>
-      flux.kubectl(["wait", "--for=condition=Established", crds]),
-    );
+    await whenCrdsAreEstablished((args) => flux.kubectl(args));
     await flux.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: fluxSystem } });
     await flux.startControllers();
     return flux;

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { applyObjects, kubectl } from "./kubectl.ts";
+import { whenCrdsAreEstablished } from "./established.ts";
+import { applyObjects } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 import { run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
@@ -83,7 +84,7 @@ async function installOn(node: number): Promise<void> {
  */
 export async function installMultus(nodes: number): Promise<void> {
   await applyObjects(crd, { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
-  await kubectl(["wait", "--for=condition=Established", `crd/${crd.metadata.name}`]);
+  await whenCrdsAreEstablished();
   const attachments = Object.keys(multusNetworks).map((name) => ({
     apiVersion: "k8s.cni.cncf.io/v1",
     kind: "NetworkAttachmentDefinition",

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Pod } from "../../../src/kube/kinds.ts";
+import { whenCrdsAreEstablished } from "./established.ts";
 import { eventually } from "./eventually.ts";
 import { kubectl, listObjects } from "./kubectl.ts";
 import { testCluster, top } from "./test-cluster.ts";
@@ -83,10 +84,5 @@ async function applyManifests(...names: string[]): Promise<void> {
       "-f",
       join(top, "manifests", name),
     ]);
-  await kubectl([
-    "wait",
-    "--for=condition=Established",
-    "--timeout=30s",
-    "crd/cephclusters.ceph.rook.io",
-  ]);
+  await whenCrdsAreEstablished();
 }

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { whenCrdsAreEstablished } from "./established.ts";
 import { installPackage } from "./install-package.ts";
 import { applyObjects, applyText, kubectl } from "./kubectl.ts";
 import { givenFile, loadProgramImage } from "./program-image.ts";
@@ -28,7 +29,7 @@ export const prometheusOperator = {
     const templates = "/usr/share/prometheus/alertmanager";
     await loadProgramImage(image, [...programs, alertmanager], [templates]);
     await kubectl(["create", "--filename", crds]);
-    await kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=60s"]);
+    await whenCrdsAreEstablished();
     await applyText(await readFile(new URL("prometheus-operator.yaml", import.meta.url), "utf8"));
     await applyServer("Alertmanager", alertmanager, {
       version: "0.25.0",

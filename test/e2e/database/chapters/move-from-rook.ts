@@ -3,6 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { expect } from "@jest/globals";
+import { whenCrdsAreEstablished } from "../../support/established.ts";
 import { applyObjects, listObjects } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
 import { givenRook, overrideForRook } from "../../support/other-operator.ts";
@@ -42,9 +43,9 @@ async function copyManifests(reader: Reader): Promise<void> {
 export async function startWithRook(reader: Reader): Promise<void> {
   await copyManifests(reader);
   const disks = await startNodes(3, requireRook().images);
-  await reader.do(`kubectl create -f crds.yaml -f common.yaml -f csi-operator.yaml
-    kubectl wait --for=condition=Established crd --all
-    kubectl create -f operator.yaml`);
+  await reader.do("kubectl create -f crds.yaml -f common.yaml -f csi-operator.yaml");
+  await whenCrdsAreEstablished();
+  await reader.do("kubectl create -f operator.yaml");
   await keepPluginsOnKernelNodes();
   await applyObjects(overrideForRook);
   await startWitnesses(reader, disks);

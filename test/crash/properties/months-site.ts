@@ -27,6 +27,7 @@ export interface Site {
 export const sites: readonly Site[] = [
   { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 },
   { nodes: 3, osdsEach: 2, on: "disks", mgrs: 2, hasGrown: true },
+  { nodes: 3, osdsEach: 1, on: "disks", mgrs: 2, isSingle: true },
   { nodes: 4, osdsEach: 1, on: "disks", mgrs: 2 },
   { nodes: 5, osdsEach: 2, on: "disks", mgrs: 1 },
   { nodes: 3, osdsEach: 2, on: "claims", mgrs: 1 },

@@ -15,6 +15,7 @@ import {
   Pod,
   type Stored,
 } from "../../../kube/index.ts";
+import { hasServed } from "../../../reconcile/health/spare-daemons.ts";
 import type { KindDefinition, ManagedObject } from "../../../reconcile/kind-definition.ts";
 import { monsIn } from "../cluster/ceph.ts";
 import { type Clusters, findClusters } from "../cluster/clusters.ts";
@@ -220,17 +221,18 @@ export async function observe(sources: Sources): Promise<Observed> {
 }
 
 /**
- * The mons of which a quorum needs the majority. The successor of a mon has its Deployment before it
- * joins the monmap, so the newest of too many mons counts only once it is ready.
+ * The mons of which a quorum needs the majority. A further mon has its Deployment before it joins
+ * the monmap. So the newest one does not count while it is unready, and one too many or still new.
  */
 export function votingMons(
   mons: readonly Stored<Deployment>[],
   cluster: CephCluster | undefined,
 ): readonly Stored<Deployment>[] {
-  if (mons.length <= (cluster?.spec.mon?.count ?? mons.length)) return mons;
   const [before, newest] = mons.toSorted(byAge).slice(-2);
-  const isSuccessor = before && newest && byAge(before, newest) < 0 && isUnready(newest);
-  return isSuccessor ? mons.filter((mon) => mon !== newest) : mons;
+  const isAwaited = before && newest && byAge(before, newest) < 0 && isUnready(newest);
+  const areTooMany = mons.length > (cluster?.spec.mon?.count ?? mons.length);
+  const isJoining = isAwaited && (areTooMany || !hasServed(newest));
+  return isJoining ? mons.filter((mon) => mon !== newest) : mons;
 }
 
 /**

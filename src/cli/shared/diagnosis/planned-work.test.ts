@@ -231,6 +231,23 @@ test("a lost mon and its starting successor are no sign of a lost quorum", async
   expect((await lookAt(world)).state).toBe("fault");
 });
 
+test("the only mon and a second one that has never run are no sign of a lost quorum", async () => {
+  const world = await createSettledWorld({ devices: oneDiskEach, spec: { mon: { count: 1 } } });
+  await world.clock.advance(3_600_000);
+  world.sim.faults.onStart(() => ({ type: "noImage", message: "denied" }));
+  await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { mon: { count: 3 } } });
+  for (let step = 0; step < 3; step += 1) {
+    await world.reconcile(keyOf(namespace));
+    await world.clock.advance(30_000);
+  }
+  world.ceph.intercept(({ prefix }) => {
+    throw new CephError("timedOut", prefix, "no answer within 4 s");
+  });
+
+  expect(await world.names(Deployment)).toContain("rook-ceph-mon-b");
+  expect((await lookAt(world)).state).toBe("fault");
+});
+
 test.each([
   ["node.kubernetes.io/not-ready", "progress"],
   ["example.com/reserved", "fault"],

@@ -364,6 +364,24 @@ describe("a restart of mons", () => {
     expect(await stateAfter(15)).toBe("outage");
   });
 
+  test("is no mere election if most of them have just returned from a long absence", async () => {
+    const { world, look } = await plannedScene();
+    const power = async (state: string) => {
+      const metadata = { annotations: { [powerAnnotation]: state } };
+      for (const name of ["node1", "node2"])
+        await world.kube.mergePatch(Node, { name }, { metadata });
+    };
+    await power("off");
+    await world.clock.advance(3_600_000);
+    await power("on");
+    await world.clock.advance(20_000);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+
+    expect(verdictsOf(await look())).toContain("fault CephUnreachable");
+  });
+
   test("does not excuse a silent Ceph whose PGs were last inactive", async () => {
     const { world, stateAfter } = await restarted(["a"]);
     const details = { PG_AVAILABILITY: { severity: "HEALTH_WARN", message: "1 pg inactive" } };

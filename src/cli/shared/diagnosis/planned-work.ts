@@ -252,12 +252,23 @@ export function isStartingSlowly(
   return trouble?.code === "failsProbe" && hasJustStarted(pod, now, since);
 }
 
+/** Whether a Pod has started only now, minutes after its creation, as when its node returns. */
+function hasStartedLate({ now }: Observed, pod: Pod): boolean {
+  const started = runningSince(pod) ?? 0;
+  const created = timeOf(pod.metadata.creationTimestamp) ?? started;
+  return now - started < electionMs && started - created > returnMs;
+}
+
 /** Whether so many mons have been away for minutes that the others have had no quorum. */
 function haveMonsBeenAway(seen: Observed): boolean {
   const away = labelled(seen.pods, "app", apps.mon)
     .filter((pod) => !isReady(pod) && !hasEnded(pod))
     .filter((pod) => seen.now - absentSince(seen, pod) > returnMs);
-  return away.length * 2 > labelled(seen.deployments, "app", apps.mon).length;
+  const returned = labelled(seen.workloads.pods, "app", apps.mon).filter(
+    (pod) => isReady(pod) && hasStartedLate(seen, pod),
+  );
+  const absent = away.length + returned.length;
+  return absent * 2 > labelled(seen.deployments, "app", apps.mon).length;
 }
 
 /** Whether a mon has just joined or got another Pod, so that the mons may be electing a leader. */

@@ -47,7 +47,10 @@ beforeAll(async () => {
     const page = relative(top, join(tree, "docs/quick-start.md"));
     const [build = ""] = commandsOf(page, "Get Jackdaw");
     const [, install = ""] = commandsOf(page, "Install the operator");
-    await typeIn(tree, build + install);
+    // the image's tag has a commit, and the checkout has no history
+    const commit =
+      "git init -q; git -c user.name=test -c user.email=test@example.com commit -qm test --allow-empty";
+    await typeIn(tree, `${commit}\n${build}${install}`);
   });
   const devices = { node1: [await testCluster.addDisk(1)] };
   await applyObjects(await cephCluster({ mons: 1, mgrs: 1, devices }), {

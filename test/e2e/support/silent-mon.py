@@ -88,13 +88,17 @@ def create_filesystem(name: str) -> None:
 for option in json.loads(sys.argv[1]):
     ask("config set", who=option["section"], name=option["name"], value=option["value"])
 ask("config set", who="global", name="osd_pool_default_size", value="1")
+# an MDS can lose its session in an election, and must then return to the first mon
+ask("config set", who="mds", name="mon_client_target_rank", value="0")
 shell(START_OSD)
 create_filesystem("dead")
 create_filesystem("alive")
-# whoever has connected so far stays with the first mon
 for count, mon in enumerate("bc", 2):
     shell(START_MON, mon, str(3300 + count))
     wait_until(lambda: len(ask("quorum_status")["quorum"]) == count)  # noqa: B023
+wait_until(lambda: mds_sessions("a") == 4)
+ask("config rm", who="mds", name="mon_client_target_rank")
+time.sleep(2)
 with_first_mon = mds_sessions("a")
 first_mon = next(int(each.parent.name) for each in Path("/proc").glob("[0-9]*/cmdline") if each.read_bytes() == b"ceph-mon\0-i\0a\0")
 standby = gids_of("dead")["up:standby-replay"]

@@ -64,6 +64,7 @@ const reading = [
   "osd tree",
   "pg dump",
   "pg dump_stuck",
+  "pg ls",
   "pg ls-by-osd",
   "pg ls-by-pool",
   "pg stat",
@@ -157,6 +158,7 @@ const changing = [
   "osd set-group",
   "osd unset",
   "osd unset-group",
+  "pg repeer",
   "rados purge namespaces",
   "rados rm",
   // unless its words end in get, info or list

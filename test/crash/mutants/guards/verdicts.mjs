@@ -95,7 +95,7 @@ export const mutants = [
     name: "verdict-new-mon-has-a-vote",
     what: "a mon that has yet to join counts against the quorum",
     file: "src/cli/shared/diagnosis/observe.ts",
-    find: "return isSuccessor ?",
+    find: "return isJoining ?",
     put: "return false ?",
     test: "src/cli/shared/diagnosis/planned-work.test.ts",
     named: "starting successor",

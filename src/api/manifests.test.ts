@@ -134,7 +134,7 @@ describe("the manifests", () => {
     );
 
     const page = readFileSync(new URL("../docs/install.md", folder), "utf8");
-    const [, said = ""] = page.split("whose Pods pull images:");
+    const [, said = ""] = page.split("Do that for each service account whose Pods pull images:");
     for (const name of names) expect(said.split("\n## ")[0]).toContain(`\`${name}\``);
   });
 

@@ -222,7 +222,8 @@ export async function observe(sources: Sources): Promise<Observed> {
 
 /**
  * The mons of which a quorum needs the majority. A further mon has its Deployment before it joins
- * the monmap. So the newest one does not count while it is unready, and one too many or still new.
+ * the monmap. So the newest mon does not count while it is unready, if there are more mons than the
+ * spec asks for, or if its present Pod template has never been available.
  */
 export function votingMons(
   mons: readonly Stored<Deployment>[],

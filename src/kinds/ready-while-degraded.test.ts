@@ -15,7 +15,7 @@ import { CephError } from "../ceph/ceph-error.ts";
 import type { CephStatus } from "../ceph/commands/cluster.ts";
 import { decide } from "../cli/shared/diagnosis/decide.ts";
 import { observe } from "../cli/shared/diagnosis/observe.ts";
-import { Deployment, type Kind, Node, Pod } from "../kube/index.ts";
+import { Deployment, Job, type Kind, Node, Pod } from "../kube/index.ts";
 import { hangsAnnotation } from "../simceph/pods/daemon-pods.ts";
 import { disksAnnotation, powerAnnotation } from "../simkube/index.ts";
 
@@ -225,12 +225,29 @@ describe("a dead disk", () => {
     });
   });
 
-  test("does not excuse another device that the spec names and the node lacks", async () => {
-    const world = await withDeadDisk();
+  test("is not missed once it has returned, although the last inspection lacks it", async () => {
+    const world = await start();
+    await annotate(world, "node3", { [disksAnnotation]: "sdb" });
+    for (const job of await world.kube.list(Job, { labels: { app: "rook-ceph-osd-prepare" } }))
+      await world.kube.delete(Job, keyOf(job.metadata.name), { propagationPolicy: "Background" });
+    for (const seconds of [20, 20, 20, 20]) await after(world, seconds);
+    expect((await world.cluster()).status?.message).toContain("sdc does not exist on this node");
+
+    await annotate(world, "node3", { [disksAnnotation]: "sdb sdc" });
+    await restart(world, "osd.3");
+    await after(world, 20);
+
+    expect(await after(world, 20)).toEqual(allReady);
+    expect((await world.cluster()).status?.message).toBe("Cluster created successfully");
+  });
+
+  test.each([
+    ["in addition to the dead one", withDeadDisk, ["sdb", "sdc", "sdx"]],
+    ["instead of one whose OSD runs", start, ["sdb", "sdx"]],
+  ])("does not excuse a missing device that the spec names %s", async (_how, begin, names) => {
+    const world = await begin();
     const nodes = (await world.cluster()).spec.storage?.nodes?.map((node) =>
-      node.name === "node3"
-        ? { ...node, devices: [...(node.devices ?? []), { name: "sdx" }] }
-        : node,
+      node.name === "node3" ? { ...node, devices: names.map((name) => ({ name })) } : node,
     );
     await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { storage: { nodes } } });
     for (const seconds of [1, 20, 20]) await after(world, seconds);

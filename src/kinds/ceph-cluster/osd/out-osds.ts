@@ -72,9 +72,9 @@ const ofDeadDisk: readonly DeviceRefusal["code"][] = [
 ];
 
 /**
- * The refused devices without the dead disks of `lost`, the OSDs that are out and that no
- * inspection has found. Names of devices change, so only their number counts: if a node has more
- * dead devices than lost OSDs, all of them stay.
+ * The refused devices without the dead disks of `lost`, the OSDs that no inspection has found, and
+ * that are out or run again. Names of devices change, so only their number counts: if a node has
+ * more dead devices than lost OSDs, all of them stay.
  */
 export function withoutDeadDisks(
   refused: readonly RefusedDevice[],

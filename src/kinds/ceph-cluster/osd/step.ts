@@ -155,7 +155,9 @@ export async function ensureOsds(
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));
   const running = wanted.filter(({ id }) => serving.has(id));
   const out = rollout.progress === undefined ? outOsds(world, wanted, dump) : [];
-  const lost = out.filter(({ id }) => !found.some((osd) => osd.id === id));
+  // an OSD that runs again after its disk was away is missing until the next inspection
+  const foundIds = new Set(found.map(({ id }) => id));
+  const lost = [...out, ...running].filter(({ id }) => !foundIds.has(id));
   const refused = withoutDeadDisks(unused, lost);
   const areOthersUp =
     out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;

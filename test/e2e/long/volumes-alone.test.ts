@@ -127,9 +127,14 @@ ceph auth get-key client.admin </dev/null; echo
 exec "$@"
 `;
 
-/** Sends commands to the program of an `exec` session, one after the other. */
+/**
+ * Sends commands to the program of an `exec` session, one after the other. On busy cores, the
+ * clients would fall behind their rates for seconds, so they and Ceph get the highest priority.
+ */
 async function startCeph(suite: string, hasSubvolumes: boolean, more = ""): Promise<Ceph> {
-  const child = spawn(join(top, "test/cluster/rgw-alone"), [
+  const child = spawn("nice", [
+    "--adjustment=-39",
+    join(top, "test/cluster/rgw-alone"),
     suite,
     "bash",
     "-c",

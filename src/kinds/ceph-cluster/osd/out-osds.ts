@@ -62,6 +62,15 @@ export async function copiesWithout(
     : judgeCopies({ ...ceph.status, pgmap: { ...ceph.status.pgmap, pgs_by_state: current } });
 }
 
+/**
+ * Those of the OSDs whose disks no inspection has found. It finds all OSDs on its node, except those
+ * on claims. One that runs again after its disk was away stays lost until the next inspection.
+ */
+export function lostOsds(osds: readonly PlacedOsd[], found: readonly PlacedOsd[]): PlacedOsd[] {
+  const foundIds = new Set(found.map(({ id }) => id));
+  return osds.filter(({ id, claims }) => claims === undefined && !foundIds.has(id));
+}
+
 /** What an inspection says of a disk that has died. */
 const ofDeadDisk: readonly DeviceRefusal["code"][] = [
   "absent",
@@ -72,9 +81,8 @@ const ofDeadDisk: readonly DeviceRefusal["code"][] = [
 ];
 
 /**
- * The refused devices without the dead disks of `lost`, the OSDs that no inspection has found, and
- * that are out or run again. Names of devices change, so only their number counts: if a node has
- * more dead devices than lost OSDs, all of them stay.
+ * The refused devices without the dead disks of the `lost` OSDs. Names of devices change, so only
+ * their number counts: if a node has more dead devices than lost OSDs, all of them stay.
  */
 export function withoutDeadDisks(
   refused: readonly RefusedDevice[],

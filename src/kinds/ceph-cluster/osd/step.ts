@@ -46,7 +46,7 @@ import { removeLeftovers } from "./leftovers.ts";
 import { maintainOsds } from "./maintain.ts";
 import { notFound, type Sighting } from "./moved-disks.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
-import { copiesWithout, outOsds, withoutDeadDisks } from "./out-osds.ts";
+import { copiesWithout, lostOsds, outOsds, withoutDeadDisks } from "./out-osds.ts";
 import { type PassphraseRisk, passphraseLocks, passphraseRisks } from "./passphrase-risks.ts";
 import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
 import { differsInEncryption, isPassedOver } from "./removal/request.ts";
@@ -155,10 +155,7 @@ export async function ensureOsds(
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));
   const running = wanted.filter(({ id }) => serving.has(id));
   const out = rollout.progress === undefined ? outOsds(world, wanted, dump) : [];
-  // an OSD that runs again after its disk was away is missing until the next inspection
-  const foundIds = new Set(found.map(({ id }) => id));
-  const lost = [...out, ...running].filter(({ id }) => !foundIds.has(id));
-  const refused = withoutDeadDisks(unused, lost);
+  const refused = withoutDeadDisks(unused, lostOsds([...out, ...running], found));
   const areOthersUp =
     out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;
   const findings: OsdFindings = {

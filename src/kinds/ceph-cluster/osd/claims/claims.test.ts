@@ -64,6 +64,14 @@ describe("a device set", () => {
     expect(await readiness(world)).toContain(`only its Pod keeps the deleted claim ${name}`);
   });
 
+  test("does not excuse a device that the spec names and the nodes of its OSDs lack", async () => {
+    const world = await osdWorld([""], withSet({ count: 1 }));
+
+    await patchSpec(world, { storage: { nodes: [{ name: "node1", devices: [{ name: "sdx" }] }] } });
+
+    expect(await readiness(world)).toMatch(/DevicesRefused.*sdx does not exist/);
+  });
+
   test("pins an OSD to the node of its Job, unless it is portable", async () => {
     const [pinned] = await podSpecs(await start());
     const world = await start({ portable: true });

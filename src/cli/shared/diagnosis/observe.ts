@@ -15,7 +15,6 @@ import {
   Pod,
   type Stored,
 } from "../../../kube/index.ts";
-import { hasServed } from "../../../reconcile/health/spare-daemons.ts";
 import type { KindDefinition, ManagedObject } from "../../../reconcile/kind-definition.ts";
 import { monsIn } from "../cluster/ceph.ts";
 import { type Clusters, findClusters } from "../cluster/clusters.ts";
@@ -223,7 +222,7 @@ export async function observe(sources: Sources): Promise<Observed> {
 /**
  * The mons of which a quorum needs the majority. A further mon has its Deployment before it joins
  * the monmap. So the newest mon does not count while it is unready, if there are more mons than the
- * spec asks for, or if its present Pod template has never been available.
+ * spec asks for, or if it has never been available.
  */
 export function votingMons(
   mons: readonly Stored<Deployment>[],
@@ -232,8 +231,19 @@ export function votingMons(
   const [before, newest] = mons.toSorted(byAge).slice(-2);
   const isAwaited = before && newest && byAge(before, newest) < 0 && isUnready(newest);
   const areTooMany = mons.length > (cluster?.spec.mon?.count ?? mons.length);
-  const isJoining = isAwaited && (areTooMany || !hasServed(newest));
+  const isJoining = isAwaited && (areTooMany || wasNeverAvailable(newest));
   return isJoining ? mons.filter((mon) => mon !== newest) : mons;
+}
+
+/** Milliseconds within which Kubernetes gives a new Deployment its conditions. */
+const firstConditionsMs = 10_000;
+
+function wasNeverAvailable({ metadata, status }: Stored<Deployment>): boolean {
+  const available = status?.conditions?.find(({ type }) => type === "Available");
+  if (available === undefined) return true;
+  const changedAfterMs =
+    Date.parse(available.lastTransitionTime ?? "") - Date.parse(metadata.creationTimestamp);
+  return available.status === "False" && changedAfterMs <= firstConditionsMs;
 }
 
 /**

@@ -248,6 +248,17 @@ test("the only mon and a second one that has never run are no sign of a lost quo
   expect((await lookAt(world)).state).toBe("fault");
 });
 
+test("the newer of two mons has its vote also while it is scaled to 0", async () => {
+  const world = await createSettledWorld({ devices: oneDiskEach, spec: { mon: { count: 1 } } });
+  await world.clock.advance(3_600_000);
+  await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { mon: { count: 2 } } });
+  await world.settle();
+  await world.kube.mergePatch(Deployment, keyOf("rook-ceph-mon-b"), { spec: { replicas: 0 } });
+  await world.clock.advance(120_000);
+
+  expect((await lookAt(world)).state).toBe("outage");
+});
+
 test.each([
   ["node.kubernetes.io/not-ready", "progress"],
   ["example.com/reserved", "fault"],

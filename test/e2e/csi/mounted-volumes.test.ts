@@ -153,7 +153,8 @@ describe("volumes that a Pod keeps writing to", () => {
         tar,
       ]);
 
-    await helm(["upgrade", "rook-ceph", chart("rook-ceph"), "--set=image.tag=next", "--wait"]);
+    await helm(["upgrade", "rook-ceph", chart("rook-ceph"), "--set=image.tag=next"]);
+    await operator.available();
     await changeValues({ csi: { drivers: { defaults: { log: { verbosity: 1 } } } } });
 
     expect((await operator.pod()).spec?.containers[0]?.image).toBe("jackdaw/operator:next");

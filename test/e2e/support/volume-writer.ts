@@ -111,8 +111,11 @@ export const volumeWriter = {
   /** Ends the Pod, and waits until its node has unmounted both volumes. */
   async stop(): Promise<void> {
     await kubectl(["delete", "pod", name], { seconds: 200 });
+    // without a time of deletion, the node has not unmounted the volume
+    const attachments =
+      "jsonpath={range .items[*]}{.spec.attacher} {.metadata.deletionTimestamp} {.status.detachError}{end}";
     const isUnmounted = async () =>
-      expect(await kubectl(["get", "volumeattachments", "-o", "name"])).toBe("");
+      expect(await kubectl(["get", "volumeattachments", "-o", attachments])).toBe("");
     await eventually("both volumes are detached", isUnmounted, { seconds: 200, everyMs: 2000 });
   },
 

@@ -63,8 +63,9 @@ export async function copiesWithout(
 }
 
 /**
- * Those of the OSDs whose disks no inspection has found. It finds all OSDs on its node, except those
- * on claims. One that runs again after its disk was away stays lost until the next inspection.
+ * Those of the OSDs whose disks no inspection has found. An inspection finds all OSDs on its node,
+ * except those on claims, which never count as lost. An OSD that runs again after its disk was away
+ * stays lost until the next inspection.
  */
 export function lostOsds(osds: readonly PlacedOsd[], found: readonly PlacedOsd[]): PlacedOsd[] {
   const foundIds = new Set(found.map(({ id }) => id));

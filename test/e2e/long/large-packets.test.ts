@@ -71,7 +71,12 @@ test.each([
       await dropLargePackets("--delete", one, other);
     }
 
-    expect(await jackdaw("status --wait --timeout 4m 2>&1")).toMatch(
+    // a mon can keep a report of a failed OSD as a slow request; the status then says to restart it
+    const soon = await jackdaw("status --wait --timeout 90s");
+    const restart = /kubectl -n \S+ delete pod rook-ceph-mon-\S+/.exec(soon)?.[0];
+    if (restart !== undefined && soon.includes("osd_failure")) await reader.do(restart);
+
+    expect(await jackdaw("status --wait --timeout 3m 2>&1")).toMatch(
       / (is healthy|works, with warnings)\n/,
     );
   },

@@ -89,6 +89,7 @@ describe("a health check in the status", () => {
     ["MGR_MODULE_ERROR", "Module 'devicehealth' has failed: table exists", /always on/],
     ["MGR_MODULE_ERROR", "Module 'dashboard' has failed: no socket", /disable the module/],
     ["MDS_ALL_DOWN", "1 filesystem is offline", /Pods are ready|standby, and Ceph gives/],
+    ["MGR_DOWN", "no active mgr", /Pods are ready.*MTU/],
   ])("%s has the remedy that fits the facts: %s", async (code, message, remedy) => {
     expect(remediesOf(await statusWith([code, message]))).toMatch(remedy);
   });

@@ -112,7 +112,9 @@ export function replaceOsd({ isRook }: Pick<Named, "isRook">, when: string): Adv
 /** For daemons that do not run. Rook's objects do not say why. */
 export function seeWhyDown({ isRook, arePodsReady }: Named, kind: string): Advice {
   if (arePodsReady)
-    return advise("their Pods are ready, so read their logs, and check that they reach the mons");
+    return advise(
+      "their Pods are ready, so read their logs, and check that they reach the mons: firewalls and the MTU",
+    );
   return advise(
     isRook
       ? "the events and logs of the Pods say why they do not run"

@@ -298,7 +298,7 @@ export function unlistedProblems(
     summary: `Ceph misses ${which} that Kubernetes reports as ready`,
     help: [
       advise(
-        "check that their nodes reach the mons, and read their logs",
+        "check that their nodes reach the mons (firewalls and the MTU), and read their logs",
         command`kubectl logs -l app=rook-ceph-${type} --tail=50`,
       ),
     ],

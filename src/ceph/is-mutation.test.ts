@@ -159,6 +159,7 @@ const changing = [
   "osd unset",
   "osd unset-group",
   "pg repeer",
+  "quorum enter",
   "rados purge namespaces",
   "rados rm",
   // unless its words end in get, info or list

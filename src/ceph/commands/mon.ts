@@ -90,6 +90,11 @@ export async function setMonAddresses(ceph: Ceph, name: string, addrs: string): 
   await ceph.command({ prefix: "mon set-addrs", name, addrs });
 }
 
+/** Lets this mon call an election. It lasts 5 s if a mon does not answer. */
+export async function callElection(ceph: Ceph, mon: string): Promise<void> {
+  await ceph.command({ prefix: "quorum enter" }, { target: `mon.${mon}` });
+}
+
 /** The `election_strategy` that prefers the mon with the best connections. */
 export const connectivity = 3;
 

@@ -1,6 +1,6 @@
 import { knowsAes256k, parseCephVersion } from "../../ceph/ceph-version.ts";
 import { hostPort, msgr1Port, msgr2Port, parseMonHost } from "../../ceph/mon-host.ts";
-import { changeMonMap } from "../state/observe.ts";
+import { changeMonMap, elect } from "../state/observe.ts";
 import { reportedPgs } from "../state/pg-reports.ts";
 import { pgStates } from "../state/placement-groups.ts";
 import { clientTimeouts, heardWithin } from "../state/sim-clients.ts";
@@ -77,6 +77,11 @@ export const monHandlers: Readonly<SimHandlers> = {
     if (port === mon.port) return "";
     mon.port = port;
     changeMonMap(call.state, call.now);
+    // the worst case; real mons often accept it again by themselves
+    if (call.state.mons.length > 1) {
+      mon.isRefused = true;
+      call.state.quorum = call.state.quorum.filter((name) => name !== mon.name);
+    }
     return "";
   },
   "mon set": (call) => {
@@ -126,6 +131,10 @@ export const monHandlers: Readonly<SimHandlers> = {
 
 /** Commands of a mon itself: `ceph tell mon.a …`. */
 export const monTellHandlers: Readonly<SimHandlers> = {
+  "quorum enter": ({ state, now }) => {
+    elect(state, now);
+    return "started responding to quorum, initiated new election";
+  },
   // the worst case of kernel clients: they take 30 s to return after an election, and their
   // addresses have no type
   sessions: ({ state, command, now }) => {

@@ -99,8 +99,17 @@ export function changeOsdMap(state: SimState, now: number): void {
 export function changeMonMap(state: SimState, now: number): void {
   state.monEpoch++;
   state.monsChangedAt = now;
+  elect(state, now);
+}
+
+/** Holds an election, in which the mons connect to each other anew. */
+export function elect(state: SimState, now: number): void {
   state.quorumSince = now;
   state.electionEpoch += 2;
+  for (const mon of state.mons.filter(({ isRefused }) => isRefused === true)) {
+    mon.isRefused = false;
+    state.seen = "";
+  }
 }
 
 /**
@@ -122,6 +131,7 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
   // a mon whose own addresses differ from those in the monmap runs, but does not join others
   const joins = (mon: SimMon, pod: DaemonPod) =>
     pod.host === mon.host &&
+    mon.isRefused !== true &&
     (state.mons.length === 1 || pod.isMsgr2Only === (mon.port === msgr2Port));
   const inQuorum = () =>
     state.mons.filter((mon) => mon.runsElsewhere === true || ready.some((pod) => joins(mon, pod)));
@@ -152,8 +162,7 @@ function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): 
     for (const pod of ready) if (quorum.includes(pod.id)) state.monStores.add(storeOf(pod));
   if (quorum.join() === state.quorum.join()) return;
   state.quorum = quorum;
-  state.quorumSince = now;
-  state.electionEpoch += 2;
+  elect(state, now);
 }
 
 /** A mon joins with the addresses that the other daemons have for it. */

@@ -200,6 +200,8 @@ export interface SimMon {
   location?: string;
   /** It runs outside Kubernetes, and so needs no Pod. */
   runsElsewhere?: boolean;
+  /** Its addresses have changed, and the other mons refuse its connections until an election. */
+  isRefused?: boolean;
 }
 
 export interface SimEntity {

@@ -1,5 +1,10 @@
 import { expect, test } from "@jest/globals";
-import { monOkToStop, quorumStatus, removeMon } from "../../../src/ceph/commands/mon.ts";
+import {
+  callElection,
+  monOkToStop,
+  quorumStatus,
+  removeMon,
+} from "../../../src/ceph/commands/mon.ts";
 import { eventually, type GuardSubject, verdictOn } from "./subject.ts";
 
 /** What the mons say about their quorum, and what becomes of a removed one. */
@@ -7,6 +12,7 @@ export function monRows(subject: () => GuardSubject): void {
   test("mons may stop only while a majority stays in quorum", () => checkStop(subject()));
   test("the mons allow any stop if one name is not in the monmap, so the operator leaves that name out", () =>
     checkUnknown(subject()));
+  test("a mon calls an election on request", () => checkElection(subject()));
   test("a removed mon does not return with its store", () => checkRemoved(subject()));
 }
 
@@ -36,6 +42,19 @@ async function checkUnknown(subject: GuardSubject): Promise<void> {
   expect(await mayStop(subject, "b", "nobody")).toBe(false);
   expect(await mayStop(subject, "c", "nobody")).toBe(true);
   expect(await mayStop(subject, "nobody", "nobody-else")).toBe(true);
+}
+
+async function checkElection(subject: GuardSubject): Promise<void> {
+  const before = await quorumStatus(subject.ceph);
+
+  await callElection(subject.ceph, "a");
+
+  await eventually(subject, async () => {
+    const after = await quorumStatus(subject.ceph);
+    expect(after.election_epoch).toBeGreaterThan(before.election_epoch);
+    expect(after.quorum_names).toEqual(before.quorum_names);
+    expect(after.monmap.modified).toBe(before.monmap.modified);
+  });
 }
 
 async function checkRemoved(subject: GuardSubject): Promise<void> {

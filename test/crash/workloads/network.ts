@@ -131,6 +131,8 @@ export const networkWorkloads: readonly Workload[] = [
     name: "require-msgr2-under-three-mons",
     from: smallCluster(three),
     act: (world) => setClusterSpec(world, newOnly),
+    // the operator waits before it calls an election
+    restForMs: 30_000,
     wants: usePort(3300),
   },
   {

@@ -49,6 +49,8 @@ export interface MonQuorum {
   readonly inQuorum: ReadonlySet<string>;
   /** How long the quorum has consisted of exactly these mons. */
   readonly ageMs: number;
+  /** When the monmap last changed, by the leader's clock; undefined if Ceph was not asked. */
+  readonly mapChangedAt?: number | undefined;
 }
 
 /** The combined facts about a mon from all sources. */

@@ -1,6 +1,7 @@
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { type MonMapEntry, quorumStatus } from "../../../ceph/commands/mon.ts";
 import { type MonPort, msgr1Port, msgr2Port, parseMonHost } from "../../../ceph/mon-host.ts";
+import { parseStamp } from "../../../ceph/stamp.ts";
 import type { Act } from "../pass/act.ts";
 import type { World } from "../pass/world.ts";
 import type { MonQuorum } from "./observe.ts";
@@ -30,6 +31,7 @@ export async function monQuorum(
       map: new Map(answer.monmap.mons.map((mon) => [mon.name, placeOf(mon)])),
       inQuorum: new Set(answer.quorum_names),
       ageMs: answer.quorum_age * 1000,
+      mapChangedAt: parseStamp(answer.monmap.modified),
     };
   } catch (error) {
     // an election may be in progress

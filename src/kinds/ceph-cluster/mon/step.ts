@@ -51,6 +51,7 @@ import { zonesIn } from "./placement/zones.ts";
 import { type MonPlan, planMons } from "./plan.ts";
 import { monDeployment, monService } from "./pod/build.ts";
 import { ensureClaims } from "./pod/ensure-claims.ts";
+import { recallMons } from "./recall.ts";
 import { removeCanaries } from "./remove-canaries.ts";
 
 /** The decision about the mons, and the place of each. */
@@ -266,6 +267,7 @@ async function bringAbout(
     },
   );
   await changeMons(world, act, plan, placed, monFields(context));
+  await recallMons(world, act, plan);
   return resultOfMons({
     world,
     plan,

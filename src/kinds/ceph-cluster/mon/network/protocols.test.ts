@@ -101,6 +101,20 @@ describe("a cluster whose spec changes", () => {
     expect(option("rbd_default_map_options")).toBeUndefined();
   });
 
+  test("calls one election for each mon that the others refuse after its change", async () => {
+    const before = world.ceph.mutations().length;
+
+    await connect(world, { requireMsgr2: true });
+
+    const sent = world.ceph.mutations().map(({ prefix }) => prefix);
+    const forEachMon = ["mon set-addrs", "quorum enter"];
+    expect(sent.slice(before).filter((prefix) => /^(mon|quorum) /.test(prefix))).toEqual([
+      ...forEachMon,
+      ...forEachMon,
+      ...forEachMon,
+    ]);
+  });
+
   test("keeps the older protocol while clients use it, and names them", async () => {
     world.ceph.setOldClients("client.csi-rbd-node at 192.0.2.7");
     await connect(world, { requireMsgr2: true });

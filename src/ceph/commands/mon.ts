@@ -92,7 +92,7 @@ export async function setMonAddresses(ceph: Ceph, name: string, addrs: string): 
 
 /** Lets this mon call an election. It lasts 5 s if a mon does not answer. */
 export async function callElection(ceph: Ceph, mon: string): Promise<void> {
-  await ceph.command({ prefix: "quorum enter" }, { target: `mon.${mon}` });
+  await ceph.command({ prefix: "quorum enter" }, { target: `mon.${mon}`, timeoutMs: 5000 });
 }
 
 /** The `election_strategy` that prefers the mon with the best connections. */

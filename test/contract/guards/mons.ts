@@ -12,7 +12,8 @@ export function monRows(subject: () => GuardSubject): void {
   test("mons may stop only while a majority stays in quorum", () => checkStop(subject()));
   test("the mons allow any stop if one name is not in the monmap, so the operator leaves that name out", () =>
     checkUnknown(subject()));
-  test("a mon calls an election on request", () => checkElection(subject()));
+  test("a mon calls an election on request, and the age of the quorum starts again", () =>
+    checkElection(subject()));
   test("a removed mon does not return with its store", () => checkRemoved(subject()));
 }
 
@@ -45,7 +46,9 @@ async function checkUnknown(subject: GuardSubject): Promise<void> {
 }
 
 async function checkElection(subject: GuardSubject): Promise<void> {
+  await subject.wait(3);
   const before = await quorumStatus(subject.ceph);
+  const calledAt = subject.now();
 
   await callElection(subject.ceph, "a");
 
@@ -53,6 +56,7 @@ async function checkElection(subject: GuardSubject): Promise<void> {
     const after = await quorumStatus(subject.ceph);
     expect(after.election_epoch).toBeGreaterThan(before.election_epoch);
     expect(after.quorum_names).toEqual(before.quorum_names);
+    expect(after.quorum_age * 1000).toBeLessThanOrEqual(subject.now() - calledAt);
     expect(after.monmap.modified).toBe(before.monmap.modified);
   });
 }

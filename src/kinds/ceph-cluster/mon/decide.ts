@@ -17,7 +17,7 @@ export interface ObservedMons {
   readonly isStretched?: boolean;
   /** Milliseconds since 1970. */
   readonly now: number;
-  /** How long the quorum has consisted of exactly these mons, in milliseconds. */
+  /** Milliseconds since the last election. */
   readonly quorumAgeMs: number;
   /**
    * How long a mon may be out of quorum before the operator replaces it; undefined: without limit.

@@ -47,10 +47,13 @@ export interface MonQuorum {
     { readonly address: string | undefined; readonly port: MonPort } | undefined
   >;
   readonly inQuorum: ReadonlySet<string>;
-  /** How long the quorum has consisted of exactly these mons. */
+  /** Milliseconds since the last election. */
   readonly ageMs: number;
-  /** When the monmap last changed, by the leader's clock; undefined if Ceph was not asked. */
-  readonly mapChangedAt?: number | undefined;
+  /**
+   * The time from the last change of the monmap, by the leader's clock, to the last election, by
+   * the operator's. Undefined if Ceph was not asked for the monmap.
+   */
+  readonly electedAfterMapMs?: number | undefined;
 }
 
 /** The combined facts about a mon from all sources. */

@@ -168,7 +168,7 @@ async function objectsIn(world: World, act: Act, reader: StoredReader): Promise<
 }
 
 /** Whether this pass changes the set of mons. */
-function changes(decision: MonDecision | undefined): boolean {
+export function changes(decision: MonDecision | undefined): boolean {
   switch (decision?.type) {
     case "add":
     case "adopt":

@@ -27,11 +27,13 @@ export async function monQuorum(
     };
   try {
     const answer = await quorumStatus(act.ceph, { signal, timeoutMs: 5000 });
+    const ageMs = answer.quorum_age * 1000;
+    const changedAt = parseStamp(answer.monmap.modified);
     return {
       map: new Map(answer.monmap.mons.map((mon) => [mon.name, placeOf(mon)])),
       inQuorum: new Set(answer.quorum_names),
-      ageMs: answer.quorum_age * 1000,
-      mapChangedAt: parseStamp(answer.monmap.modified),
+      ageMs,
+      electedAfterMapMs: changedAt === undefined ? undefined : act.clock.now() - ageMs - changedAt,
     };
   } catch (error) {
     // an election may be in progress

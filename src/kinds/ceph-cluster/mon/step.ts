@@ -48,7 +48,7 @@ import { findPlaces, newMonIds } from "./placement/known.ts";
 import { type KnownLocation, locateMon } from "./placement/locate-mon.ts";
 import { lacksAddress } from "./placement/place.ts";
 import { zonesIn } from "./placement/zones.ts";
-import { type MonPlan, planMons } from "./plan.ts";
+import { changes, type MonPlan, planMons } from "./plan.ts";
 import { monDeployment, monService } from "./pod/build.ts";
 import { ensureClaims } from "./pod/ensure-claims.ts";
 import { recallMons } from "./recall.ts";
@@ -267,7 +267,8 @@ async function bringAbout(
     },
   );
   await changeMons(world, act, plan, placed, monFields(context));
-  await recallMons(world, act, plan);
+  const withTheirPorts = plan.views.filter(({ id }) => !hasOtherPorts(world, placed, id));
+  if (!changes(plan.decision)) await recallMons(act, withTheirPorts, plan.quorum);
   return resultOfMons({
     world,
     plan,

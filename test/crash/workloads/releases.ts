@@ -40,6 +40,8 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
         world.sim.ceph.state()?.mons.some(({ port }) => port !== msgr2Port) === true;
       restarts.set(world, watchRestarts(world, { monsTwice, only: restartedTypes[commit] }));
     },
+    // the operator waits before it calls an election for a mon with new ports
+    ...(name === "host-network" ? { restForMs: 30_000 } : {}),
     wants: (world) => {
       const csi =
         world.user.list(CephConnection).length === world.user.list(CephCluster).length

@@ -62,6 +62,27 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
     expect(status.problems[0]?.remedy.at(-1)?.commands).toEqual(["jackdaw probe --no-volumes"]);
   });
 
+  test("keeps its remedy when the operator has long waited for it", async () => {
+    const { world, kube, look } = await withoutMon(3, 5);
+    const lastTransitionTime = new Date(world.clock.now() - 180_000).toISOString();
+    const waiting = { reason: "StartingMons", message: "2 of 3 in quorum", lastTransitionTime };
+    const conditions = [
+      { ...waiting, observedGeneration: 1, type: "Ready", status: "False" },
+      { ...waiting, observedGeneration: 1, type: "Progressing", status: "True" },
+    ];
+    await kube.mergePatch(
+      CephCluster,
+      keyOf(namespace),
+      { status: { conditions, phase: "Progressing" } },
+      { subresource: "status" },
+    );
+
+    const [first] = problemsOf(await look());
+
+    expect(first).toMatchObject({ severity: "fault", code: "StartingMons" });
+    expect(first?.remedy[0]?.text).toContain("MTU");
+  });
+
   test("is progress in an election, whose empty quorum has no age", async () => {
     const { world, look } = await statusScene();
     await world.clock.advance(600_000);

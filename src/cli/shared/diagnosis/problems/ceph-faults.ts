@@ -54,6 +54,10 @@ const ofFault: Readonly<
   nearlyFull: { code: "OSDsNearlyFull", follows: ["osdsFull"] },
 };
 
+/** For PGs that stay inactive although all OSDs are up. */
+export const checkOsdNetwork =
+  "check the firewalls, NetworkPolicies and the MTU between the OSDs' nodes, on ports 6800 to 7568";
+
 /** With fewer PGs on each OSD, single ones are too large for the balancer. */
 const fewPgs = 50;
 /**
@@ -192,12 +196,10 @@ function explainInactivity(
     const help = helpOf(rowOf(crowding.code)?.remedy(namedBy(seen, around)) ?? []);
     return { detail: `all OSDs are up, so the likely cause is ${crowding.message}`, help };
   }
-  const network =
-    "check the firewalls, NetworkPolicies and the MTU between these nodes, on ports 6800 to 7568";
   if (/peering|activating/.test(state))
     return {
       detail: "all OSDs are up, but do not finish peering: they may not reach each other",
-      help: [advise(network)],
+      help: [advise(checkOsdNetwork)],
     };
   if (/incomplete|down/.test(state) && !state.includes("creating"))
     return {
@@ -210,7 +212,7 @@ function explainInactivity(
     ["the OSDs that had them were removed", keepRemoved],
     [
       "their OSDs do not reach it",
-      advise(`${network}; then let the mgr start afresh`, command`ceph mgr fail`),
+      advise(`${checkOsdNetwork}; then let the mgr start afresh`, command`ceph mgr fail`),
     ],
   ] as const;
   // a mgr that the OSDs do not reach misses most PGs

@@ -8,6 +8,7 @@ import {
 } from "../../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../../test/support/store-objects.ts";
 import { createSettledWorld } from "../../../../../test/support/test-world.ts";
+import { CephError } from "../../../../ceph/ceph-error.ts";
 import { clusterStatus } from "../../../../ceph/commands/cluster.ts";
 import { osdDump } from "../../../../ceph/commands/osd.ts";
 import { Deployment, Pod } from "../../../../kube/index.ts";
@@ -152,6 +153,28 @@ test.each([
       code: "PlacementGroupsInactive",
       detail: expect.stringContaining(words),
     });
+  },
+);
+
+test.each([
+  ["peering", [], "outage", /MTU/],
+  ["creating+peering", ["SLOW_OPS"], "outage", /MTU/],
+  ["creating+peering", [], "progress", /^wait/],
+])(
+  "a PG in %s that a hanging mgr does not list, with %j, is %s",
+  async (pg, more, state, remedy) => {
+    const { world, look } = await statusScene();
+    showPgs(world, { "active+clean": 7, [pg]: 1 }, { num_pgs: 8 });
+    world.ceph.surround(async ({ prefix }, run) => {
+      if (prefix === "pg dump_stuck") throw new CephError("timedOut", prefix, "no answer");
+      return run();
+    });
+    for (const code of ["PG_AVAILABILITY", ...more])
+      world.ceph.setHealth(code, { severity: "HEALTH_WARN", message: "the message" });
+
+    const status = await look();
+
+    expect([status.state, remediesOf(status)]).toEqual([state, expect.stringMatching(remedy)]);
   },
 );
 

@@ -30,7 +30,7 @@ import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, unseen } from "../rook/status.ts";
 import { certificateOf } from "./certificates.ts";
-import { lostMs } from "./missed-daemons.ts";
+import { checkPath, lostMs } from "./missed-daemons.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
 import { countPgs } from "./placement-groups.ts";
@@ -98,11 +98,17 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
         ? [helpFirstMons]
         : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
     const ofRemoval = stall === movesNoData ? [helpWithRemoval] : [];
+    const awaitsReadyDaemons =
+      /^Starting(Mons|Mgrs|OSDs)$/.test(state.reason) && !seen.deployments.some(isUnready);
+    const ofPath = awaitsReadyDaemons
+      ? [advise(`the daemons' Pods are ready, so ${checkPath}`)]
+      : [];
     return {
       severity: "fault",
       detail: stall,
       help: [
         ...ofRemoval,
+        ...ofPath,
         ...hints,
         details,
         advise("the operator's log may say more", operatorLog(seen)),

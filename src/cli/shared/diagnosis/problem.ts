@@ -46,6 +46,8 @@ export interface Problem extends Finding {
   readonly ifHarmful?: Pick<Problem, "detail" | "help">;
   /** Set for the start of a daemon: what it is instead if the Pod keeps restarting. */
   readonly ifRepeated?: Pick<Problem, "severity" | "claims">;
+  /** Set for work that makes no progress, for a reason that only its effects may show. */
+  readonly isStalled?: boolean;
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** It is an effect of an earlier problem that `explains` one of the topics that it `follows`. */

@@ -4,7 +4,8 @@
 //    second failure.
 // 2. A start is no progress if its Pod keeps restarting.
 // 3. A cause is as severe as its worst effect, apart from the effects that its work always has.
-// 4. Work with such a worse effect is no longer planned, and its remedy is not to wait.
+// 4. Work with such a worse effect is no longer planned, and its remedy is not to wait. The
+//    remedy of stalled work begins with that of an equally severe effect.
 // 5. The worst cause comes first, and gives the state.
 //
 // planned-work.ts says what counts as work, and for how long.
@@ -59,6 +60,10 @@ function worsens(group: OpenGroup, effect: Problem): boolean {
 function withUrgency({ severity, cause, effects }: ProblemGroup): Problem {
   if (severity !== "outage" && severity !== "fault") return cause;
   if (cause.ifHarmful !== undefined) return { ...cause, ...cause.ifHarmful };
+  if (cause.isStalled) {
+    const clue = effects.find((each) => each.severity === severity && each.isStalled !== true);
+    return { ...cause, help: [...(clue?.help ?? []), ...cause.help] };
+  }
   const advisesWaiting = cause.help.some(({ commands }) => commands === helpToWait.commands);
   const worst = [cause, ...effects].find((each) => each.severity === severity) ?? cause;
   return advisesWaiting ? { ...cause, help: worst.help, fallback: worst.fallback } : cause;

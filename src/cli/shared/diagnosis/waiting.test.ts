@@ -64,6 +64,7 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
 
   test("keeps its remedy when the operator has long waited for it", async () => {
     const { world, kube, look } = await withoutMon(3, 5);
+    showPgs(world, laggy, { num_pgs: 32 });
     const lastTransitionTime = new Date(world.clock.now() - 180_000).toISOString();
     const waiting = { reason: "StartingMons", message: "2 of 3 in quorum", lastTransitionTime };
     const conditions = [

@@ -282,7 +282,8 @@ export const catalog = {
     PlacementGroupsInactive: {
       meaning:
         "Placement groups do not serve, so their clients wait. If they find too few OSDs, the problem names the root, device class or failure domains that the pool's CRUSH rule lacks. It is a fault if no mgr reports on them while enough OSDs are down to stop some.",
-      remedy: "Bring back the OSDs that are down, or add what the rule lacks.",
+      remedy:
+        "Bring back the OSDs that are down, or add what the rule lacks. If all OSDs are up and keep peering, check the network between them.",
     },
     PlacementGroupsPeering: {
       meaning: "Placement groups have only just become inactive, as after the start of an OSD.",

@@ -29,7 +29,12 @@ import { helpToWait, type Problem } from "../problem.ts";
 import { type Topic, topicOfFault, topicsIf } from "../topics.ts";
 import { allClaims, claimsInPools } from "./claims.ts";
 import { helpWithMisfit, misfitOf } from "./crush-misfits.ts";
-import { helpWithFilling, restoresAll } from "./placement-groups.ts";
+import {
+  checkOsdNetwork,
+  helpWithFilling,
+  restoresAll,
+  unfinishedPeering,
+} from "./placement-groups.ts";
 
 /**
  * The code of each fault, the topics that may cause it, and the check with its detail. It explains
@@ -53,10 +58,6 @@ const ofFault: Readonly<
   degraded: { code: "DataDegraded", follows: ["osd"] },
   nearlyFull: { code: "OSDsNearlyFull", follows: ["osdsFull"] },
 };
-
-/** For PGs that stay inactive although all OSDs are up. */
-export const checkOsdNetwork =
-  "check the firewalls, NetworkPolicies and the MTU between the OSDs' nodes, on ports 6800 to 7568";
 
 /** With fewer PGs on each OSD, single ones are too large for the balancer. */
 const fewPgs = 50;
@@ -158,7 +159,7 @@ function explainInactivity(
   around: Surroundings,
   status: CephStatus,
   fault: Fault,
-): { detail: string; help: Advice[]; isAllOnCrush?: boolean } | undefined {
+): { detail: string; help: readonly Advice[]; isAllOnCrush?: boolean } | undefined {
   const { osdmap } = status;
   if (fault.code !== "inactive" || osdmap.num_osds === 0) return undefined;
   const filling =
@@ -196,11 +197,7 @@ function explainInactivity(
     const help = helpOf(rowOf(crowding.code)?.remedy(namedBy(seen, around)) ?? []);
     return { detail: `all OSDs are up, so the likely cause is ${crowding.message}`, help };
   }
-  if (/peering|activating/.test(state))
-    return {
-      detail: "all OSDs are up, but do not finish peering: they may not reach each other",
-      help: [advise(checkOsdNetwork)],
-    };
+  if (/peering|activating/.test(state)) return unfinishedPeering;
   if (/incomplete|down/.test(state) && !state.includes("creating"))
     return {
       detail:

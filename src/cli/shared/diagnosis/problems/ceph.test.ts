@@ -157,20 +157,23 @@ test.each([
 );
 
 test.each([
-  ["peering", [], "outage", /MTU/],
-  ["creating+peering", ["SLOW_OPS"], "outage", /MTU/],
-  ["creating+peering", [], "progress", /^wait/],
+  ["peering", undefined, "outage", /^check .* MTU/],
+  ["creating+peering", "daemons [osd.2,mon.a] have slow ops.", "fault", /^check .* MTU/],
+  ["creating+peering", "mon.a has slow ops", "progress", /^wait/],
+  ["creating+peering", undefined, "progress", /^wait/],
 ])(
-  "a PG in %s that a hanging mgr does not list, with %j, is %s",
-  async (pg, more, state, remedy) => {
+  "a PG in %s that a hanging mgr does not list, with %s, is %s",
+  async (pg, who, state, remedy) => {
     const { world, look } = await statusScene();
     showPgs(world, { "active+clean": 7, [pg]: 1 }, { num_pgs: 8 });
     world.ceph.surround(async ({ prefix }, run) => {
       if (prefix === "pg dump_stuck") throw new CephError("timedOut", prefix, "no answer");
       return run();
     });
-    for (const code of ["PG_AVAILABILITY", ...more])
-      world.ceph.setHealth(code, { severity: "HEALTH_WARN", message: "the message" });
+    const raise = (code: string, message: string) =>
+      world.ceph.setHealth(code, { severity: "HEALTH_WARN", message });
+    raise("PG_AVAILABILITY", "Reduced data availability: 1 pg inactive, 1 pg peering");
+    if (who !== undefined) raise("SLOW_OPS", `3 slow ops, oldest one blocked for 203 sec, ${who}`);
 
     const status = await look();
 

@@ -136,10 +136,6 @@ function rankProblems(seen: Observed, around: Surroundings, map: MdsMap): Proble
   ];
 }
 
-/** For daemons that run, but do not join the others. */
-export const checkPath =
-  "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost";
-
 const mayBeLost = "Kubernetes needs about a minute to notice a lost node";
 
 /** Whether clients wait in a way that takes half a minute to show. */
@@ -256,7 +252,7 @@ export function lostInCeph(
   const pods = daemons.flatMap((daemon) => podOf(around, daemon) ?? []);
   const [ofFamily] = pods.flatMap((pod) => helpWithFamily(seen, pod));
   const ofPath = advise(
-    `${checkPath}. Then read a log`,
+    "check the firewalls and clocks between their nodes and the others, and the MTU: if ping works, but not ping -M do -s SIZE, large packets are lost. Then read a log",
     command`kubectl logs ${pods[0]?.metadata.name}`,
   );
   const help = lasts ? (ofFamily ?? ofPath) : { ...helpToWait, text: `${reason}; to follow it` };

@@ -30,13 +30,13 @@ import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook, unseen } from "../rook/status.ts";
 import { certificateOf } from "./certificates.ts";
-import { checkPath, lostMs } from "./missed-daemons.ts";
+import { lostMs } from "./missed-daemons.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
 import { countPgs } from "./placement-groups.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
-type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail" | "involves">;
+type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail" | "involves" | "isStalled">;
 
 /** The kinds whose deletion destroys data. */
 const withData =
@@ -98,17 +98,12 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
         ? [helpFirstMons]
         : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
     const ofRemoval = stall === movesNoData ? [helpWithRemoval] : [];
-    const awaitsReadyDaemons =
-      /^Starting(Mons|Mgrs|OSDs)$/.test(state.reason) && !seen.deployments.some(isUnready);
-    const ofPath = awaitsReadyDaemons
-      ? [advise(`the daemons' Pods are ready, so ${checkPath}`)]
-      : [];
     return {
       severity: "fault",
       detail: stall,
+      isStalled: true,
       help: [
         ...ofRemoval,
-        ...ofPath,
         ...hints,
         details,
         advise("the operator's log may say more", operatorLog(seen)),

@@ -8,6 +8,7 @@ import { visible } from "../../../../ceph/quote.ts";
 import { parseStamp } from "../../../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { sayObjects } from "../../../../text.ts";
+import { daemonsIn } from "../health-checks/mentions.ts";
 import { formatLines, poolOf, type Surroundings } from "../health-checks/places.ts";
 import { addDomains } from "../health-checks/pool-rows.ts";
 import { helpOf } from "../health-checks/problems.ts";
@@ -20,6 +21,16 @@ type States = readonly string[];
 
 /** Milliseconds after a change of the OSD map in which the PGs may not show it yet. */
 const settlingMs = 60_000;
+
+/** For PGs that stay inactive although all OSDs are up. */
+export const checkOsdNetwork =
+  "check the firewalls, NetworkPolicies and the MTU between the OSDs' nodes, on ports 6800 to 7568";
+
+/** The words for PGs that keep peering although all OSDs are up. */
+export const unfinishedPeering = {
+  detail: "all OSDs are up, but do not finish peering: they may not reach each other",
+  help: [advise(checkOsdNetwork)],
+} as const;
 
 /** Ceph calls a PG `clean` as soon as it has all its copies, also in these states. */
 const unwell: readonly string[] = [
@@ -132,6 +143,13 @@ export function helpWithFilling(pgs: readonly StuckPg[], named: Named): Advice |
   return unsetFlags(named, "let it go on", ["norecover", "nobackfill"]) ?? helpToWait;
 }
 
+/** Whether PGs peer, although no OSD is down. */
+export function peersWithAllOsds(status: CephStatus): boolean {
+  const { num_osds, num_up_osds } = status.osdmap;
+  const peering = count(status, (states) => hasAny(states, ["peering", "activating"]));
+  return peering > 0 && num_up_osds === num_osds;
+}
+
 /**
  * The operator overlooks PGs that have only begun to peer, so that Ready does not flap. A script
  * that waits for Ceph must not.
@@ -163,6 +181,23 @@ export function peeringProblems(status: CephStatus, around: Surroundings): Probl
       },
     ];
   }
+  const isStuck =
+    around.raised.some(({ code }) => code === "PG_AVAILABILITY") &&
+    around.raised.some(
+      ({ code, message }) =>
+        code === "SLOW_OPS" && daemonsIn([message]).some(({ type }) => type === "osd"),
+    );
+  if (isStuck && peersWithAllOsds(status))
+    return [
+      {
+        severity: "fault",
+        code: "PlacementGroupsInactive",
+        summary,
+        ...unfinishedPeering,
+        explains: ["inactive"],
+        follows,
+      },
+    ];
   return [
     {
       severity: "progress",

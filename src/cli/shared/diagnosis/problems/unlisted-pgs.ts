@@ -4,7 +4,7 @@ import { poolsAtRiskWithout } from "../../../../capacity/node-loss.ts";
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import type { CephAnswer } from "../observe/ask-ceph.ts";
 import type { Problem } from "../problem.ts";
-import { checkOsdNetwork } from "./ceph-faults.ts";
+import { peersWithAllOsds, unfinishedPeering } from "./placement-groups.ts";
 
 type Answer = Extract<CephAnswer, { type: "answered" }>;
 
@@ -14,12 +14,8 @@ function countStuck({ health: { status } }: Answer): number {
   const all = status.pgmap.pgs_by_state;
   // a new mgr raises that check for the PGs of which it has yet to hear
   const hasUnknown = all.some(({ state_name }) => state_name === "unknown");
-  // a new pool raises it too, but its PGs peer before any request is slow
-  const hasSlowOps = "SLOW_OPS" in status.health.checks;
-  const isNew = (state: string) =>
-    state.includes("creating") && !(hasSlowOps && /peering|activating/.test(state));
   return all
-    .filter(({ state_name }) => !isNew(state_name))
+    .filter(({ state_name }) => !state_name.includes("creating"))
     .filter(
       ({ state_name }) =>
         /peered|down|incomplete|stale/.test(state_name) ||
@@ -41,13 +37,12 @@ function mayLackCopies({ health, crush, checks: { osdMap } }: Answer): boolean {
 export function unlistedPgProblems(ceph: Answer): Problem[] {
   const { status, isUnknown } = ceph.health;
   if (status.mgrmap.available && !isUnknown) return [];
-  const areAllUp = status.osdmap.num_up_osds === status.osdmap.num_osds;
   const common = {
     code: "PlacementGroupsInactive",
     help: [
-      areAllUp
-        ? advise(checkOsdNetwork)
-        : advise("bring back the OSDs that are down", command`ceph osd tree down`),
+      ...(peersWithAllOsds(status)
+        ? unfinishedPeering.help
+        : [advise("bring back the OSDs that are down", command`ceph osd tree down`)]),
       advise("for details", command`ceph health detail`),
     ],
     explains: ["inactive"],

@@ -46,8 +46,10 @@ afterAll(async () => {
   await testCluster.down();
 });
 
-// once the operator has waited for the mon, its reason comes first
-const ofMissedMon = { code: expect.stringMatching(/^(DaemonNotInCeph|StartingMons)$/) };
+const ofMissedMon = {
+  code: "DaemonNotInCeph",
+  detail: expect.stringContaining("neither a lost node nor a restart"),
+};
 
 // the mon of node1 leads, so a mon leaves the quorum only in the second case
 test.each([
@@ -74,7 +76,7 @@ test.each([
     const restart = /kubectl -n \S+ delete pod rook-ceph-mon-\S+/.exec(soon)?.[0];
     if (restart !== undefined && soon.includes("osd_failure")) await reader.do(restart);
 
-    expect(await jackdaw("status --wait --timeout 3m 2>&1")).toMatch(
+    expect(await jackdaw("status --wait --timeout 150s 2>&1")).toMatch(
       / (is healthy|works, with warnings)\n/,
     );
   },

@@ -11,7 +11,7 @@ const rejoinMs = 15_000;
 
 /**
  * The mons that have a ready Pod, but stay outside the quorum that the last change of the monmap
- * brought. An election ends that quorum. So it does not repeat, and postpones a replacement once.
+ * brought. An election ends that quorum, so with agreeing clocks it happens only once.
  */
 export function monsToRecall(
   mons: readonly Pick<MonView, "id" | "isMember" | "isInMap" | "isUnmanaged" | "out">[],

@@ -23,6 +23,25 @@ import { makeNamespace } from "../../../simceph/sim-cluster.ts";
 import { typedStore } from "../../../simkube/index.ts";
 import { observe } from "./observe.ts";
 
+/** Lets the CephCluster say that the operator has waited for three minutes. */
+async function showLongWait(
+  { world, kube }: Awaited<ReturnType<typeof statusScene>>,
+  reason: string,
+) {
+  const lastTransitionTime = new Date(world.clock.now() - 180_000).toISOString();
+  const waiting = { reason, message: "2 of 3", lastTransitionTime, observedGeneration: 1 };
+  const conditions = [
+    { ...waiting, type: "Ready", status: "False" },
+    { ...waiting, type: "Progressing", status: "True" },
+  ];
+  await kube.mergePatch(
+    CephCluster,
+    keyOf(namespace),
+    { status: { conditions, phase: "Progressing" } },
+    { subresource: "status" },
+  );
+}
+
 describe("a mon that Ceph misses, although its Pod is ready,", () => {
   const laggy = { "active+clean": 31, "active+clean+laggy": 1 };
 
@@ -62,26 +81,21 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
     expect(status.problems[0]?.remedy.at(-1)?.commands).toEqual(["jackdaw probe --no-volumes"]);
   });
 
-  test("keeps its remedy when the operator has long waited for it", async () => {
-    const { world, kube, look } = await withoutMon(3, 5);
-    showPgs(world, laggy, { num_pgs: 32 });
-    const lastTransitionTime = new Date(world.clock.now() - 180_000).toISOString();
-    const waiting = { reason: "StartingMons", message: "2 of 3 in quorum", lastTransitionTime };
-    const conditions = [
-      { ...waiting, observedGeneration: 1, type: "Ready", status: "False" },
-      { ...waiting, observedGeneration: 1, type: "Progressing", status: "True" },
-    ];
-    await kube.mergePatch(
-      CephCluster,
-      keyOf(namespace),
-      { status: { conditions, phase: "Progressing" } },
-      { subresource: "status" },
-    );
+  test("stays the cause when the operator has long waited for it", async () => {
+    const scene = await withoutMon(3, 5);
+    showPgs(scene.world, laggy, { num_pgs: 32 });
+    await showLongWait(scene, "StartingMons");
 
-    const [first] = problemsOf(await look());
+    const [first, ...others] = problemsOf(await scene.look());
 
-    expect(first).toMatchObject({ severity: "fault", code: "StartingMons" });
+    expect(first).toMatchObject({
+      severity: "fault",
+      code: "DaemonNotInCeph",
+      detail: expect.stringContaining("neither a lost node nor a restart"),
+    });
     expect(first?.remedy[0]?.text).toContain("MTU");
+    expect(first?.effects).toContain("Not Ready: CephCluster rook-ceph");
+    expect(others).toEqual([]);
   });
 
   test("is progress in an election, whose empty quorum has no age", async () => {
@@ -108,6 +122,21 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
 
     expect(problemsOf(await look())).toMatchObject([{ severity, code: "DaemonNotInCeph" }]);
   });
+});
+
+test("the remedy of stalled work begins with that of its effect", async () => {
+  const scene = await statusScene();
+  const { world, look } = scene;
+  await world.clock.advance(200_000);
+  const message = "3 slow ops, oldest one blocked for 203 sec, osd.2 has slow ops";
+  world.ceph.setHealth("SLOW_OPS", { severity: "HEALTH_WARN", message });
+  await showLongWait(scene, "StartingMons");
+
+  const [first] = problemsOf(await look());
+
+  expect(first).toMatchObject({ severity: "fault", code: "StartingMons" });
+  expect(first?.remedy.at(0)?.text).toBe("see what they wait for");
+  expect(first?.remedy.map(({ text }) => text)).toContain("the operator's log may say more");
 });
 
 test("an object for which only the operator gets no answer is a fault after two minutes", async () => {

@@ -191,8 +191,8 @@ export const finders: readonly Finder[] = [
   {
     name: "daemons that Ceph holds back",
     find: ({ seen }) => cephCauses(seen),
-    explains: ["mon", "osd", "flags", "mds"],
-    follows: ["mon", "osd", "mds", "object"],
+    explains: ["osd", "flags", "mds"],
+    follows: ["mds", "object"],
   },
   {
     name: "nodes in maintenance",

@@ -504,6 +504,11 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
   expect(stalled.problems[0]?.detail).toMatch(/add a disk first.*ceph osd destroy 1/);
   expect(stalled.problems[0]?.remedy[0]?.text).toContain("docs/disks.md#if-no-other-host");
 
+  const message = "1 slow ops, oldest one blocked for 203 sec, mon.a has slow ops";
+  world.ceph.setHealth("SLOW_OPS", { severity: "HEALTH_WARN", message });
+  expect((await lookAt(world)).problems[0]?.remedy).toEqual(stalled.problems[0]?.remedy);
+  world.ceph.setHealth("SLOW_OPS", undefined);
+
   showPgs(world, { "active+remapped+backfill_wait": 1 });
   expect(verdictsOf(await lookAt(world))[0]).toBe("progress RemovingOSDs");
 

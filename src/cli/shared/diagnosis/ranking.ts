@@ -6,7 +6,8 @@
 // 3. A cause is as severe as its worst effect, apart from the effects that its work always has.
 // 4. Work with such a worse effect is no longer planned, and its remedy is not to wait. The
 //    remedy of stalled work begins with that of an equally severe effect.
-// 5. The worst cause comes first, and gives the state.
+// 5. Work that stalls while Ceph misses a daemon is an effect of that absence.
+// 6. The worst cause comes first, and gives the state.
 //
 // planned-work.ts says what counts as work, and for how long.
 
@@ -69,6 +70,17 @@ function withUrgency({ severity, cause, effects }: ProblemGroup): Problem {
   return advisesWaiting ? { ...cause, help: worst.help, fallback: worst.fallback } : cause;
 }
 
+/** Rule 5. */
+function withCauseOfStall(group: ProblemGroup): ProblemGroup {
+  const { severity, cause, effects } = group;
+  const absence = effects.find(
+    (each) => each.code === "DaemonNotInCeph" && each.severity === "fault",
+  );
+  if (cause.isStalled !== true || absence === undefined) return group;
+  const others = effects.filter((each) => each !== absence);
+  return { severity, cause: absence, effects: [cause, ...others] };
+}
+
 /** The causes with their effects, the worst first. Causes of equal harm keep their order. */
 export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
   const groups: OpenGroup[] = [];
@@ -88,6 +100,7 @@ export function groupProblems(problems: readonly Problem[]): ProblemGroup[] {
   }
   const tenantsLast = ({ cause }: ProblemGroup) => Number(cause.isOfTenant === true);
   return groups
+    .map(withCauseOfStall)
     .map((group) => ({
       severity: group.severity,
       cause: withUrgency(group),

@@ -158,6 +158,7 @@ test.each([
 
 test.each([
   ["peering", undefined, "outage", /^check .* MTU/],
+  ["stale+active+clean", undefined, "outage", /^check .* MTU/],
   ["creating+peering", "daemons [osd.2,mon.a] have slow ops.", "fault", /^check .* MTU/],
   ["creating+peering", "mon.a has slow ops", "progress", /^wait/],
   ["creating+peering", undefined, "progress", /^wait/],

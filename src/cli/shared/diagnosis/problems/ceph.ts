@@ -17,7 +17,7 @@ import { allClaims } from "./claims.ts";
 import { unscaledProblems } from "./crush-misfits.ts";
 import { slowDiskProblems } from "./disks.ts";
 import { isMonFenced } from "./fences.ts";
-import { lostInCeph, surroundingsOf, unlistedProblems } from "./missed-daemons.ts";
+import { latestOsdBoot, lostInCeph, unlistedProblems } from "./missed-daemons.ts";
 import { helpFirstMons, helpRunningMons } from "./mons.ts";
 import {
   copiesProblems,
@@ -44,15 +44,15 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   const { ceph, cluster, deployments } = seen;
   if (ceph.type === "answered") {
     const { status } = ceph.health;
-    const around = surroundingsOf(seen, ceph.checks);
+    const osdsChangedAt = ceph.checks.lacksOsdMap ? latestOsdBoot(seen) : ceph.checks.osdsChangedAt;
+    const around = { ...ceph.checks, osdsChangedAt, deployments };
     const faults = faultsOf(seen);
     const stopped = faults.filter(({ stopsClients }) => stopsClients).map(topicOfFault);
     const copies = copiesProblems(status, around, namedBy(seen, around), seen.now);
     const unlisted = unlistedPgProblems(ceph);
     const inactivity = unlisted.length > 0 ? unlisted : peeringProblems(status, around);
     return unfoundFirst([
-      // an absence that lasts is among the `cephCauses`
-      ...lostInCeph(seen, around, status).filter(({ severity }) => severity === "progress"),
+      ...lostInCeph(seen, around, status),
       ...unlistedProblems(seen, around, status),
       ...faults.map((fault) => faultProblem(seen, around, status, fault)),
       ...(stopped.includes("inactive") ? [] : inactivity),

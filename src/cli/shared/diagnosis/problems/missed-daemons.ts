@@ -13,7 +13,6 @@ import type { Deployment, Pod } from "../../../../kube/index.ts";
 import { counted, sayAre, sayObjects } from "../../../../text.ts";
 import { helpRank } from "../health-checks/cephfs-rows.ts";
 import { type Mentioned, nameOf } from "../health-checks/mentions.ts";
-import type { CheckFacts } from "../health-checks/observe.ts";
 import { deploymentOf, formatPlaces, podOf, type Surroundings } from "../health-checks/places.ts";
 import { helpOf, namedBy } from "../health-checks/problems.ts";
 import { offer, unsetFlags } from "../health-checks/row.ts";
@@ -46,15 +45,13 @@ const takeoverMs = 120_000;
  */
 export function cephCauses(seen: Observed): Problem[] {
   if (seen.ceph.type !== "answered") return [];
-  const around = surroundingsOf(seen, seen.ceph.checks);
-  const lost = lostInCeph(seen, around, seen.ceph.health.status);
+  const around = { ...seen.ceph.checks, deployments: seen.deployments };
   // an MDS cannot become active while its pools do not serve
   const maps = faultsOf(seen).some(({ stopsClients }) => stopsClients)
     ? []
     : (around.fsMap?.filesystems ?? []);
   return [
     ...keptDown(seen, around),
-    ...lost.filter(({ severity }) => severity === "fault"),
     ...maps.flatMap(({ mdsmap }) => rankProblems(seen, around, mdsmap)),
   ];
 }
@@ -310,17 +307,11 @@ export function unlistedProblems(
   }));
 }
 
-/** What Ceph's maps and the Deployments say about the daemons. */
-export function surroundingsOf(seen: Observed, checks: CheckFacts): Surroundings {
-  const osdsChangedAt = checks.lacksOsdMap ? latestOsdBoot(seen) : checks.osdsChangedAt;
-  return { ...checks, osdsChangedAt, deployments: seen.deployments };
-}
-
 /**
  * The latest time at which an OSD may have come up, in milliseconds since 1970, by its Deployment
  * alone. It stands in for the time in the OSD map.
  */
-function latestOsdBoot({ deployments, now }: Observed): number {
+export function latestOsdBoot({ deployments, now }: Observed): number {
   const starts = labelled(deployments, "app", apps.osd).map((each) => availableSince(each) ?? 0);
   return Math.min(now, Math.max(0, ...starts) + lostMs);
 }

@@ -97,17 +97,12 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
       ofMons && seen.deployments.length > 0
         ? [helpFirstMons]
         : helpWithRooksError(seen.causes.complaints.get(object.metadata.uid) ?? "");
-    const ofRemoval = stall === movesNoData ? [helpWithRemoval] : [];
+    const ownHelp = [...(stall === movesNoData ? [helpWithRemoval] : []), ...hints];
     return {
       severity: "fault",
       detail: stall,
-      isStalled: true,
-      help: [
-        ...ofRemoval,
-        ...hints,
-        details,
-        advise("the operator's log may say more", operatorLog(seen)),
-      ],
+      isStalled: ownHelp.length === 0,
+      help: [...ownHelp, details, advise("the operator's log may say more", operatorLog(seen))],
     };
   }
   const help = ownRemedy(seen, state) ?? referenceRemedy(state);

@@ -144,7 +144,7 @@ export function helpWithFilling(pgs: readonly StuckPg[], named: Named): Advice |
 }
 
 /** Whether PGs peer, although no OSD is down. */
-export function peersWithAllOsds(status: CephStatus): boolean {
+function peersWithAllOsds(status: CephStatus): boolean {
   const { num_osds, num_up_osds } = status.osdmap;
   const peering = count(status, (states) => hasAny(states, ["peering", "activating"]));
   return peering > 0 && num_up_osds === num_osds;

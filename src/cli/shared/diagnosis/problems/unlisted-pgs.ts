@@ -4,7 +4,7 @@ import { poolsAtRiskWithout } from "../../../../capacity/node-loss.ts";
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import type { CephAnswer } from "../observe/ask-ceph.ts";
 import type { Problem } from "../problem.ts";
-import { peersWithAllOsds, unfinishedPeering } from "./placement-groups.ts";
+import { checkOsdNetwork } from "./placement-groups.ts";
 
 type Answer = Extract<CephAnswer, { type: "answered" }>;
 
@@ -40,9 +40,9 @@ export function unlistedPgProblems(ceph: Answer): Problem[] {
   const common = {
     code: "PlacementGroupsInactive",
     help: [
-      ...(peersWithAllOsds(status)
-        ? unfinishedPeering.help
-        : [advise("bring back the OSDs that are down", command`ceph osd tree down`)]),
+      status.osdmap.num_up_osds === status.osdmap.num_osds
+        ? advise(checkOsdNetwork)
+        : advise("bring back the OSDs that are down", command`ceph osd tree down`),
       advise("for details", command`ceph health detail`),
     ],
     explains: ["inactive"],

@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { expect } from "@jest/globals";
 import { whenCrdsAreEstablished } from "../../support/established.ts";
+import { kernelNode } from "../../support/kernel-node.ts";
 import { applyObjects, listObjects } from "../../support/kubectl.ts";
 import { namespace } from "../../support/operator.ts";
 import { givenRook, overrideForRook } from "../../support/other-operator.ts";
@@ -25,7 +26,13 @@ const manifests = ["crds.yaml", "common.yaml", "csi-operator.yaml", "operator.ya
 export function requireRook() {
   const content = `Rook's ${manifests.join(", ")} in examples/`;
   const files = manifests.map((name) => givenFile("ROOK", `examples/${name}`, content));
-  return { images: givenRook().images, files };
+  // Rook's release of Ceph-CSI need not be the one in CSI_IMAGES
+  const driverImage = givenFile(
+    "ROOK",
+    "examples/cephcsi.tar",
+    "the image of Ceph-CSI that Rook's operator.yaml names, as examples/cephcsi.tar",
+  );
+  return { images: givenRook().images, driverImage, files };
 }
 
 /** Gives the reader Rook's manifests, which allow the test cluster's loop devices. */
@@ -42,7 +49,9 @@ async function copyManifests(reader: Reader): Promise<void> {
 /** Starts a cluster and its witnesses with the Rook in the folder `ROOK`. */
 export async function startWithRook(reader: Reader): Promise<void> {
   await copyManifests(reader);
-  const disks = await startNodes(3, requireRook().images);
+  const { images, driverImage } = requireRook();
+  const disks = await startNodes(3, [...images, driverImage]);
+  await kernelNode.load([driverImage]);
   await reader.do("kubectl create -f crds.yaml -f common.yaml -f csi-operator.yaml");
   await whenCrdsAreEstablished();
   await reader.do("kubectl create -f operator.yaml");

@@ -506,7 +506,11 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
 
   const message = "1 slow ops, oldest one blocked for 203 sec, mon.a has slow ops";
   world.ceph.setHealth("SLOW_OPS", { severity: "HEALTH_WARN", message });
-  expect((await lookAt(world)).problems[0]?.remedy).toEqual(stalled.problems[0]?.remedy);
+  const [own, ...general] = stalled.problems[0]?.remedy ?? [];
+  const ofSlowOps = [/^see what they wait for/, /restart it/, /MTU/].map((text) =>
+    expect.objectContaining({ text: expect.stringMatching(text) }),
+  );
+  expect((await lookAt(world)).problems[0]?.remedy).toEqual([own, ...ofSlowOps, ...general]);
   world.ceph.setHealth("SLOW_OPS", undefined);
 
   showPgs(world, { "active+remapped+backfill_wait": 1 });

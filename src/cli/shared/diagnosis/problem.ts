@@ -48,6 +48,8 @@ export interface Problem extends Finding {
   readonly ifRepeated?: Pick<Problem, "severity" | "claims">;
   /** Set for work that makes no progress, for a reason that only its effects may show. */
   readonly isStalled?: boolean;
+  /** Those steps of `help` that fit the work of a stall, and so come before those of its effects. */
+  readonly ownHelp?: readonly Advice[];
   /** Set if it is a health check of Ceph. */
   readonly isCheck?: boolean;
   /** It is an effect of an earlier problem that `explains` one of the topics that it `follows`. */

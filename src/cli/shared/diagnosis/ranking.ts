@@ -5,8 +5,8 @@
 // 2. A start is no progress if its Pod keeps restarting.
 // 3. A cause is as severe as its worst effect, apart from the effects that its work always has.
 // 4. Work with such a worse effect is no longer planned, and its remedy is not to wait. The
-//    remedy of stalled work begins with that of an equally severe effect.
-// 5. Work that stalls while Ceph misses a daemon is an effect of that absence.
+//    remedy of stalled work has its own steps first, and then those of an equally severe effect.
+// 5. Stalled work without steps of its own is an effect of a daemon that Ceph misses.
 // 6. The worst cause comes first, and gives the state.
 //
 // planned-work.ts says what counts as work, and for how long.
@@ -63,7 +63,8 @@ function withUrgency({ severity, cause, effects }: ProblemGroup): Problem {
   if (cause.ifHarmful !== undefined) return { ...cause, ...cause.ifHarmful };
   if (cause.isStalled) {
     const clue = effects.find((each) => each.severity === severity && each.isStalled !== true);
-    return { ...cause, help: [...(clue?.help ?? []), ...cause.help] };
+    const steps = new Set([...(cause.ownHelp ?? []), ...(clue?.help ?? []), ...cause.help]);
+    return { ...cause, help: [...steps] };
   }
   const advisesWaiting = cause.help.some(({ commands }) => commands === helpToWait.commands);
   const worst = [cause, ...effects].find((each) => each.severity === severity) ?? cause;
@@ -76,7 +77,8 @@ function withCauseOfStall(group: ProblemGroup): ProblemGroup {
   const absence = effects.find(
     (each) => each.code === "DaemonNotInCeph" && each.severity === "fault",
   );
-  if (cause.isStalled !== true || absence === undefined) return group;
+  const hasOwnHelp = (cause.ownHelp ?? []).length > 0;
+  if (cause.isStalled !== true || hasOwnHelp || absence === undefined) return group;
   const others = effects.filter((each) => each !== absence);
   return { severity, cause: absence, effects: [cause, ...others] };
 }

@@ -32,6 +32,7 @@ import { helpWithMisfit, misfitOf } from "./crush-misfits.ts";
 import {
   checkOsdNetwork,
   helpWithFilling,
+  keepRemoved,
   restoresAll,
   unfinishedPeering,
 } from "./placement-groups.ts";
@@ -222,10 +223,6 @@ function explainInactivity(
       around.crush !== undefined && misfit === undefined && osdmap.num_in_osds === osdmap.num_osds,
   };
 }
-
-const keepRemoved: Readonly<Advice> = advise(
-  "if OSDs or their nodes were removed, wipe none of their disks, which have the only copies, and bring them back",
-);
 
 /** Whether the user has given an OSD up, by deleting its Deployment or its Node. */
 function isGone(seen: Observed, id: number): boolean {

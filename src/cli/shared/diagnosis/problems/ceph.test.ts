@@ -158,7 +158,9 @@ test.each([
 
 test.each([
   ["peering", undefined, "outage", /^check .* MTU/],
-  ["stale+active+clean", undefined, "outage", /^check .* MTU/],
+  ["stale+active+clean", undefined, "outage", /^if OSDs .* wipe none .*check .* MTU/s],
+  ["incomplete", undefined, "outage", /^if OSDs .* wipe none (?!.*MTU)/s],
+  ["undersized+peered", undefined, "outage", /^for details/],
   ["creating+peering", "daemons [osd.2,mon.a] have slow ops.", "fault", /^check .* MTU/],
   ["creating+peering", "mon.a has slow ops", "progress", /^wait/],
   ["creating+peering", undefined, "progress", /^wait/],

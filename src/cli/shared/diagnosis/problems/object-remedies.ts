@@ -36,7 +36,10 @@ import type { ObjectState } from "./object-states.ts";
 import { countPgs } from "./placement-groups.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
-type Remedy = Pick<Problem, "severity" | "help" | "fallback" | "detail" | "involves" | "isStalled">;
+type Remedy = Pick<
+  Problem,
+  "severity" | "help" | "fallback" | "detail" | "involves" | "isStalled" | "ownHelp"
+>;
 
 /** The kinds whose deletion destroys data. */
 const withData =
@@ -101,7 +104,8 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
     return {
       severity: "fault",
       detail: stall,
-      isStalled: ownHelp.length === 0,
+      isStalled: true,
+      ownHelp,
       help: [...ownHelp, details, advise("the operator's log may say more", operatorLog(seen))],
     };
   }

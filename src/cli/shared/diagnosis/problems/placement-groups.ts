@@ -26,6 +26,11 @@ const settlingMs = 60_000;
 export const checkOsdNetwork =
   "check the firewalls, NetworkPolicies and the MTU between the OSDs' nodes, on ports 6800 to 7568";
 
+/** For PGs whose data no OSD of the cluster has. */
+export const keepRemoved: Readonly<Advice> = advise(
+  "if OSDs or their nodes were removed, wipe none of their disks, which have the only copies, and bring them back",
+);
+
 /** The words for PGs that keep peering although all OSDs are up. */
 export const unfinishedPeering = {
   detail: "all OSDs are up, but do not finish peering: they may not reach each other",

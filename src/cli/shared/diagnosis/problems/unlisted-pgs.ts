@@ -1,10 +1,10 @@
 // Whether clients wait, while no mgr lists the PGs. The lack of that list is no good news.
 
 import { poolsAtRiskWithout } from "../../../../capacity/node-loss.ts";
-import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
+import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import type { CephAnswer } from "../observe/ask-ceph.ts";
 import type { Problem } from "../problem.ts";
-import { checkOsdNetwork } from "./placement-groups.ts";
+import { checkOsdNetwork, keepRemoved } from "./placement-groups.ts";
 
 type Answer = Extract<CephAnswer, { type: "answered" }>;
 
@@ -33,18 +33,25 @@ function mayLackCopies({ health, crush, checks: { osdMap } }: Answer): boolean {
   return poolsAtRiskWithout({ crush, osdMap }, ids).length > 0;
 }
 
+/** The steps that the states of the OSDs and of the PGs suggest. */
+function helpByState({ health: { status } }: Answer): Advice[] {
+  if (status.osdmap.num_up_osds < status.osdmap.num_osds)
+    return [advise("bring back the OSDs that are down", command`ceph osd tree down`)];
+  const hasPg = (state: RegExp) =>
+    status.pgmap.pgs_by_state.some(({ state_name }) => state.test(state_name));
+  return [
+    ...(hasPg(/down|incomplete|stale/) ? [keepRemoved] : []),
+    ...(hasPg(/peering|activating|stale/) ? [advise(checkOsdNetwork)] : []),
+  ];
+}
+
 /** An outage if Ceph's summary shows one, and a fault if the mons' maps allow one. */
 export function unlistedPgProblems(ceph: Answer): Problem[] {
   const { status, isUnknown } = ceph.health;
   if (status.mgrmap.available && !isUnknown) return [];
   const common = {
     code: "PlacementGroupsInactive",
-    help: [
-      status.osdmap.num_up_osds === status.osdmap.num_osds
-        ? advise(checkOsdNetwork)
-        : advise("bring back the OSDs that are down", command`ceph osd tree down`),
-      advise("for details", command`ceph health detail`),
-    ],
+    help: [...helpByState(ceph), advise("for details", command`ceph health detail`)],
     explains: ["inactive"],
     follows: ["osd", "placement"],
   } as const;

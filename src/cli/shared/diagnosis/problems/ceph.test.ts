@@ -168,7 +168,9 @@ test.each([
   "a PG in %s that a hanging mgr does not list, with %s, is %s",
   async (pg, who, state, remedy) => {
     const { world, look } = await statusScene();
-    showPgs(world, { "active+clean": 7, [pg]: 1 }, { num_pgs: 8 });
+    // the PGs of a new pool have no data, so they change no remedy
+    const beside = pg.includes("creating") ? "active+clean+scrubbing" : "creating+incomplete";
+    showPgs(world, { "active+clean": 6, [beside]: 1, [pg]: 1 }, { num_pgs: 8 });
     world.ceph.surround(async ({ prefix }, run) => {
       if (prefix === "pg dump_stuck") throw new CephError("timedOut", prefix, "no answer");
       return run();

@@ -8,14 +8,16 @@ import { checkOsdNetwork, keepRemoved } from "./placement-groups.ts";
 
 type Answer = Extract<CephAnswer, { type: "answered" }>;
 
+/** The counts by state, without the PGs that have never had data. */
+const createdPgs = ({ pgmap }: Answer["health"]["status"]) =>
+  pgmap.pgs_by_state.filter(({ state_name }) => !state_name.includes("creating"));
+
 /** How many PGs Ceph itself calls stuck, which it does after a minute. */
 function countStuck({ health: { status } }: Answer): number {
   if (!status.mgrmap.available || !("PG_AVAILABILITY" in status.health.checks)) return 0;
-  const all = status.pgmap.pgs_by_state;
   // a new mgr raises that check for the PGs of which it has yet to hear
-  const hasUnknown = all.some(({ state_name }) => state_name === "unknown");
-  return all
-    .filter(({ state_name }) => !state_name.includes("creating"))
+  const hasUnknown = status.pgmap.pgs_by_state.some(({ state_name }) => state_name === "unknown");
+  return createdPgs(status)
     .filter(
       ({ state_name }) =>
         /peered|down|incomplete|stale/.test(state_name) ||
@@ -38,7 +40,7 @@ function helpByState({ health: { status } }: Answer): Advice[] {
   if (status.osdmap.num_up_osds < status.osdmap.num_osds)
     return [advise("bring back the OSDs that are down", command`ceph osd tree down`)];
   const hasPg = (state: RegExp) =>
-    status.pgmap.pgs_by_state.some(({ state_name }) => state.test(state_name));
+    createdPgs(status).some(({ state_name }) => state.test(state_name));
   return [
     ...(hasPg(/down|incomplete|stale/) ? [keepRemoved] : []),
     ...(hasPg(/peering|activating|stale/) ? [advise(checkOsdNetwork)] : []),

@@ -36,6 +36,7 @@ export {
   type PodTiming,
 } from "./controllers/pod-behaviour.ts";
 export { nodeIps } from "./controllers/pod-lives.ts";
+export { withSidecar } from "./controllers/sidecars.ts";
 export {
   createSimControllers,
   type SimControllers,

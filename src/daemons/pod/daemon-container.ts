@@ -1,8 +1,9 @@
 import type { Container, Deployment, Job, Pod } from "../../kube/index.ts";
+import { isJobContainer } from "./job-container.ts";
 
 /**
- * The container that runs Ceph. Its name is the daemon's type; other clients may have inserted
- * containers before it.
+ * The container that runs Ceph. Its name is the daemon's type, or one of `jobContainers`; other
+ * clients may have inserted containers before it.
  */
 export function daemonContainer(object: Deployment | Job | Pod): Container | undefined {
   const { spec } = object;
@@ -11,5 +12,5 @@ export function daemonContainer(object: Deployment | Job | Pod): Container | und
       ? spec.template.spec?.containers
       : spec?.containers) ?? [];
   const type = object.metadata.labels?.["ceph_daemon_type"];
-  return containers.find(({ name }) => name === type) ?? containers[0];
+  return containers.find((each) => each.name === type || isJobContainer(each)) ?? containers[0];
 }

@@ -6,6 +6,7 @@ import { clusterStatus, daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
+import { endedByOwnContainer } from "../../daemons/pod/job-container.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { runningSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
@@ -78,7 +79,7 @@ export async function observe(
     },
     pods,
     deployments,
-    jobs,
+    jobs: endedByOwnContainer(jobs, pods),
     nodes,
     unmanaged: new Set(untouchable.map(daemonOf)),
     warnings: await warningsAbout(deps.live, { pods, jobs, now }),

@@ -9,7 +9,8 @@ import {
   type PodTiming,
 } from "./pod-behaviour.ts";
 import type { Life, PodLives } from "./pod-lives.ts";
-import { deadlineExceeded } from "./pod-status.ts";
+import { type ContainerState, deadlineExceeded } from "./pod-status.ts";
+import { hasSidecar } from "./sidecars.ts";
 import { warn } from "./sim-events.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import type { TypedStore } from "./sim-kinds.ts";
@@ -89,7 +90,8 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
             type: "ended",
             exitCode: 137,
             message: "",
-            reason: deadlineExceeded,
+            reason: deadlineExceeded.reason,
+            stopped: deadlineExceeded,
             since: clock.now(),
           }),
         );
@@ -101,13 +103,13 @@ export function startContainers(parts: ContainerParts, pod: Pod, life: Life, nod
       lives.later(pod, plan.afterMs, (now, again) => {
         if (plan.exitCode !== 0 && now.spec?.restartPolicy !== "Never")
           return failContainers(parts, now, again, plan);
-        again.state = {
+        const message = terminationMessage(now, plan);
+        endContainers(parts, now, again, {
           type: "ended",
           exitCode: plan.exitCode,
-          message: terminationMessage(now, plan),
+          message,
           since,
-        };
-        lives.tell(now, again);
+        });
       });
       return;
     }
@@ -135,7 +137,7 @@ export function failContainers(
   };
   life.crashLog = [how.log, how.message].filter(Boolean).join("\n");
   if (pod.spec?.restartPolicy === "Never") {
-    lives.move(pod, life, { ...end, type: "ended", since: clock.now() });
+    endContainers(parts, pod, life, { ...end, type: "ended", since: clock.now() });
     return;
   }
   life.restarts += 1;
@@ -147,6 +149,21 @@ export function failContainers(
     message: `back-off ${delay / 1000}s restarting failed container`,
   });
   startLater(parts, pod, delay);
+}
+
+/** A Pod's containers end for good. Its sidecar runs on, at most until the Pod's deadline. */
+function endContainers(
+  { lives }: ContainerParts,
+  pod: Pod,
+  life: Life,
+  end: Extract<ContainerState, { type: "ended" }>,
+): void {
+  lives.move(pod, life, end);
+  const { activeDeadlineSeconds: seconds } = pod.spec ?? {};
+  if (seconds !== undefined && hasSidecar(pod))
+    lives.later(pod, seconds * 1000, (now, again) =>
+      lives.move(now, again, { ...end, stopped: deadlineExceeded }),
+    );
 }
 
 function startLater(parts: ContainerParts, pod: Pod, ms: number): void {

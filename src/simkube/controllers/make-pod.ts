@@ -14,7 +14,7 @@ export type MakePod = (owner: KubeObject, pod: Pod) => string | undefined;
 /** See `MakePod`. */
 export function podMaker(
   store: TypedStore,
-  faults: Pick<SimFaults, "refusalOf">,
+  faults: Pick<SimFaults, "refusalOf" | "mutated">,
   component: string,
   now: () => number,
 ): MakePod {
@@ -22,7 +22,7 @@ export function podMaker(
     const why = faults.refusalOf(pod);
     if (why !== undefined) return `pods "${pod.metadata.generateName ?? ""}" is forbidden: ${why}`;
     try {
-      store.create(PodKind, pod);
+      store.create(PodKind, faults.mutated(pod));
       return undefined;
     } catch (error) {
       if (isKubeError(error, "forbidden", "invalid", "alreadyExists")) return error.message;

@@ -79,7 +79,7 @@ export function createPodLives(options: {
         isMounted: false,
         failedMounts: 0,
         failedPulls: 0,
-        restarts: pod.status?.containerStatuses?.[0]?.restartCount ?? 0,
+        restarts: firstStatus(pod)?.restartCount ?? 0,
         podIps:
           pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ??
           addressesOf(pod, nodeOf(pod), addresses),
@@ -141,7 +141,7 @@ function addressesOf({ spec }: Pod, node: Node | undefined, n: number): string[]
  * The state of a Pod from before a restart of the simulation; undefined if it was in transition.
  */
 function stateOf(pod: Pod): ContainerState | undefined {
-  const [container] = pod.status?.containerStatuses ?? [];
+  const container = firstStatus(pod);
   const { running, terminated } = container?.state ?? {};
   if (running?.startedAt !== undefined && container?.ready === true)
     return { type: "running", ready: true, since: Date.parse(running.startedAt) };
@@ -153,3 +153,7 @@ function stateOf(pod: Pod): ContainerState | undefined {
     since: Date.parse(terminated.finishedAt),
   };
 }
+
+/** The statuses are in the order of their names, and not in that of the spec. */
+const firstStatus = ({ spec, status }: Pod) =>
+  status?.containerStatuses?.find(({ name }) => name === spec?.containers[0]?.name);

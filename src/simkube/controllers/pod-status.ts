@@ -1,7 +1,8 @@
-import type { Pod } from "../../kube/kinds.ts";
+import type { Container, Pod } from "../../kube/kinds.ts";
 import { timestamp } from "../api/sim-object.ts";
+import { hasSidecar, isSidecar } from "./sidecars.ts";
 
-/** The status of a Pod's containers, the same for all of them. */
+/** The status of a Pod's containers, the same for all of them but a sidecar. */
 export type ContainerState =
   | { readonly type: "creating" }
   | { readonly type: "running"; readonly ready: boolean; readonly since: number }
@@ -11,6 +12,8 @@ export type ContainerState =
       readonly message: string;
       readonly reason?: string;
       readonly since: number;
+      /** The reason and message of the Pod, if its kubelet has stopped it. */
+      readonly stopped?: { readonly reason: string; readonly message: string };
     }
   | { readonly type: "waiting"; readonly reason: string; readonly message: string };
 
@@ -22,8 +25,11 @@ export interface LastEnd {
   readonly at: number;
 }
 
-/** The reason of a Pod that its kubelet killed at its deadline. */
-export const deadlineExceeded = "DeadlineExceeded";
+/** What a kubelet says of a Pod that it has killed at its deadline. */
+export const deadlineExceeded = {
+  reason: "DeadlineExceeded",
+  message: "Pod was active on the node longer than the specified deadline",
+} as const;
 
 type Conditions = NonNullable<NonNullable<Pod["status"]>["conditions"]>;
 
@@ -42,7 +48,9 @@ export function podStatus(
   },
 ): object {
   const ready = state.type === "running" && state.ready;
-  const ended = state.type === "ended";
+  const isHeld = isHeldBySidecar(pod, state);
+  const ended = state.type === "ended" && !isHeld;
+  const startTime = pod.status?.startTime ?? timestamp(at.now);
   const said: readonly (readonly [type: string, isSo: boolean, reason?: string])[] = [
     ["PodScheduled", true],
     ["Initialized", true],
@@ -51,49 +59,71 @@ export function podStatus(
   ];
   return {
     phase: ended
-      ? state.exitCode === 0
+      ? state.exitCode === 0 && state.stopped === undefined
         ? "Succeeded"
         : "Failed"
-      : state.type === "running" || at.restarts > 0
+      : state.type === "running" || isHeld || at.restarts > 0
         ? "Running"
         : "Pending",
-    ...(ended && state.reason === deadlineExceeded
-      ? {
-          reason: deadlineExceeded,
-          message: "Pod was active on the node longer than the specified deadline",
-        }
-      : {}),
+    ...(ended ? state.stopped : {}),
     hostIP: at.hostIps[0] ?? "",
     hostIPs: at.hostIps.map((ip) => ({ ip })),
     ...(state.type === "creating"
       ? {}
       : { podIP: at.podIps[0], podIPs: at.podIps.map((ip) => ({ ip })) }),
-    startTime: pod.status?.startTime ?? timestamp(at.now),
+    startTime,
     conditions: said.map(([type, isSo, reason]) =>
       condition(pod.status?.conditions ?? [], type, isSo, isSo ? undefined : reason, at.now),
     ),
-    containerStatuses: (pod.spec?.containers ?? []).map(({ name, image }) => ({
-      name,
-      image,
-      imageID: "",
-      ready,
-      started: state.type === "running",
-      restartCount: at.restarts,
-      state: wire(state),
-      ...(at.last === undefined
-        ? {}
-        : {
-            lastState: {
-              terminated: {
-                exitCode: at.last.exitCode,
-                message: at.last.message,
-                reason: at.last.reason,
-                startedAt: timestamp(at.last.at),
-                finishedAt: timestamp(at.last.at),
-              },
+    containerStatuses: (pod.spec?.containers ?? [])
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      .map((container) =>
+        isSidecar(container)
+          ? containerStatus(container, sidecarState(state, Date.parse(startTime)), { restarts: 0 })
+          : containerStatus(container, state, at),
+      ),
+  };
+}
+
+/** Whether the Pod's own containers have ended, and only its sidecar keeps it running. */
+export function isHeldBySidecar(pod: Pod, state: ContainerState): boolean {
+  return state.type === "ended" && state.stopped === undefined && hasSidecar(pod);
+}
+
+/** A sidecar runs from the start of its Pod until the kubelet stops that. */
+function sidecarState(own: ContainerState, since: number): ContainerState {
+  if (own.type === "creating") return own;
+  return own.type === "ended" && own.stopped !== undefined
+    ? { type: "ended", exitCode: 137, message: "", since }
+    : { type: "running", ready: true, since };
+}
+
+function containerStatus(
+  { name, image }: Container,
+  state: ContainerState,
+  { restarts, last }: { readonly restarts: number; readonly last?: LastEnd | undefined },
+): object {
+  return {
+    name,
+    image,
+    imageID: "",
+    ready: state.type === "running" && state.ready,
+    started: state.type === "running",
+    restartCount: restarts,
+    state: wire(state),
+    ...(last === undefined
+      ? {}
+      : {
+          lastState: {
+            terminated: {
+              exitCode: last.exitCode,
+              message: last.message,
+              reason: last.reason,
+              startedAt: timestamp(last.at),
+              finishedAt: timestamp(last.at),
             },
-          }),
-    })),
+          },
+        }),
   };
 }
 

@@ -13,6 +13,10 @@ export interface SimFaults {
    * to undo this.
    */
   refusePods(why: (pod: Pod) => string | undefined): () => void;
+  /** Lets a webhook change the Pods that controllers create. Returns a function to undo this. */
+  mutatePods(change: (pod: Pod) => Pod): () => void;
+  /** The Pod after all webhooks. */
+  mutated(pod: Pod): Pod;
   /** The override for a Pod that starts. */
   planOf(pod: Pod, node: Node): PodPlan | undefined;
   /** Why the API server refuses to create a Pod. */
@@ -23,6 +27,7 @@ export interface SimFaults {
 export function createSimFaults(): SimFaults {
   const plans = new Set<(pod: Pod, node: Node) => PodPlan | undefined>();
   const refusals = new Set<(pod: Pod) => string | undefined>();
+  const mutations = new Set<(pod: Pod) => Pod>();
   const first = <A extends unknown[], R>(
     all: ReadonlySet<(...given: A) => R | undefined>,
     ...given: A
@@ -40,6 +45,8 @@ export function createSimFaults(): SimFaults {
   return {
     onStart: (decide) => add(plans, decide),
     refusePods: (why) => add(refusals, why),
+    mutatePods: (change) => add(mutations, change),
+    mutated: (pod) => [...mutations].reduce((changed, change) => change(changed), pod),
     planOf: (pod, node) => first(plans, pod, node),
     refusalOf: (pod) => first(refusals, pod),
   };

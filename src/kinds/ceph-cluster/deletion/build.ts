@@ -1,5 +1,6 @@
 import { appLabels, nodeLabel } from "../../../daemons/labels.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../daemons/pod/job-container.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { hostFolder, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
@@ -71,7 +72,7 @@ export function cleanupJob(
           hostPID: true,
           containers: [
             {
-              name: "host-cleanup",
+              name: jobContainers.cleanup,
               ...imageOf(context, input.image),
               command: ["python3", "-c", program()],
               env: [

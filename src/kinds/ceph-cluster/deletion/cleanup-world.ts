@@ -1,6 +1,7 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { knownMons } from "../../../daemons/known-mons.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { endedByOwnContainer } from "../../../daemons/pod/job-container.ts";
 import { boundTo, hasEnded } from "../../../daemons/pod/pods.ts";
 import {
   hostnameOf,
@@ -61,7 +62,7 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   const isOurs = ({ metadata: { ownerReferences = [] } }: KubeObject) =>
     ownerReferences.every(({ kind, uid }) => kind !== CephCluster.kind || uid === owner.uid);
   const own = deployments.filter(isOurs);
-  const cleanups = jobs.filter(isCleanup);
+  const cleanups = endedByOwnContainer(jobs.filter(isCleanup), jobPods);
   const others = jobs.filter((job) => opensDisks(job) && isOurs(job));
   // a Pod that detected an image's version, or searched for mon stores, left no data
   const pods = allPods.filter(
@@ -95,6 +96,7 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
     ].sort(),
     nodes,
     deployments: own,
+    // a Pod whose sidecar runs on also ends only with its Job
     busyJobs: others.filter((job) => !hasJobEnded(job)),
     pods: pods.filter((pod) => !hasEnded(pod)),
     jobs: cleanups.filter(isOurs),

@@ -1,5 +1,6 @@
 import { podTroubleOf } from "../../../daemons/diagnosis/pod-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
+import { jobAnswer, jobContainerState } from "../../../daemons/pod/job-container.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import {
@@ -111,9 +112,7 @@ const isStaying = ({ metadata }: KubeObject) => metadata.deletionTimestamp === u
 /** Whether the Job failed permanently, or waits for an image that is no longer wanted. */
 function isInVain(job: Job, pods: readonly Stored<Pod>[], image: string): boolean {
   if (jobEnd(job, "Failed") !== undefined) return true;
-  const states = podsOf(job, pods).flatMap(
-    ({ status }) => status?.containerStatuses?.[0]?.state?.waiting?.reason ?? [],
-  );
+  const states = podsOf(job, pods).flatMap((pod) => jobContainerState(pod)?.waiting?.reason ?? []);
   return (
     requestedImageOf(job) !== image &&
     states.some(
@@ -148,9 +147,7 @@ function readyChangedAt({ status }: CleanupWorld["nodes"][number]): number {
 
 /** The answer from a finished Job's Pod; undefined if it is lost. */
 function answerOf(job: Job, pods: readonly Stored<Pod>[]): CleanupFindings | undefined {
-  const ended = podsOf(job, pods)
-    .flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? [])
-    .find(({ exitCode }) => exitCode === 0);
+  const ended = jobAnswer(podsOf(job, pods));
   const { wiped, removed, kept } = (parseJson(ended?.message ?? "") ?? {}) as CleanupFindings;
   return [wiped, removed, kept].every(Array.isArray) ? { wiped, removed, kept } : undefined;
 }

@@ -1,5 +1,6 @@
 import { appLabels } from "../../../daemons/labels.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../daemons/pod/job-container.ts";
 import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
@@ -75,7 +76,7 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
           restartPolicy: "Never",
           containers: [
             {
-              name: "cmd-reporter",
+              name: jobContainers.version,
               ...imageOf(context, context.spec.image),
               command: ["/bin/bash", "-c", versionScript],
               env: [imageEnv(context.spec.image)],

@@ -14,6 +14,7 @@ import { isUpdate, runningImage, type VersionPlan } from "../../../daemons/image
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { rotationOf } from "../../../daemons/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../../daemons/labels.ts";
+import { jobAnswer } from "../../../daemons/pod/job-container.ts";
 import { type Job, jobRetryMs, type Pod, podsOfJob, Secret } from "../../../kube/index.ts";
 import { sayWithoutMds } from "../../../reconcile/health/explain.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -195,8 +196,8 @@ async function lateReport(
 function reportOf(world: World, pods: readonly Pod[]): FoundVersion | undefined {
   const { image } = world.context.spec;
   for (const pod of pods) {
-    const terminated = pod.status?.containerStatuses?.[0]?.state?.terminated;
-    if (requestedImageOf(pod) !== image || terminated?.exitCode !== 0) continue;
+    const terminated = jobAnswer([pod]);
+    if (requestedImageOf(pod) !== image || terminated === undefined) continue;
     const [first, second] = (terminated.message ?? "").split("\n");
     const parsed = parseCephVersion(first ?? "");
     const tools = second?.split(" ") ?? [];

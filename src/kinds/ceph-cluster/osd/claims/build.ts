@@ -7,6 +7,7 @@ import {
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
 import type { BuildContext, DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../../daemons/pod/job-container.ts";
 import { leaveLostNode } from "../../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
@@ -261,7 +262,7 @@ export function claimJob(
       template: devicePodTemplate(context, {
         image,
         labels,
-        containerName: "provision",
+        containerName: jobContainers.prepare,
         program: program(),
         ...parts,
         wanted: {

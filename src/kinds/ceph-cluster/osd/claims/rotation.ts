@@ -4,6 +4,7 @@ import { appLabels } from "../../../../daemons/labels.ts";
 import { named } from "../../../../daemons/lookups.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../../daemons/pod/job-container.ts";
 import {
   CronJob,
   deleteStored,
@@ -51,7 +52,7 @@ export function rotationCronJob(
   };
   const template = devicePodTemplate(context, {
     image,
-    containerName: "key-rotation",
+    containerName: jobContainers.osdKeyRotation,
     program: program(),
     volumes: [volume, lvmLocks.volume],
     volumeMounts: [mount, lvmLocks.mount],

@@ -1,5 +1,7 @@
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
 import { belongingTo } from "../../../../daemons/lookups.ts";
+import { daemonContainer } from "../../../../daemons/pod/daemon-container.ts";
+import { jobAnswer } from "../../../../daemons/pod/job-container.ts";
 import { type Job, type Pod, type Stored } from "../../../../kube/index.ts";
 import { type DeviceRefusal, refusalCodes } from "./device-refusal.ts";
 
@@ -33,7 +35,7 @@ export interface Findings {
 
 /** The request to a prepare Job, as in its container. */
 export function askedOf(job: Job): string | undefined {
-  return job.spec?.template.spec?.containers[0]?.env?.find((e) => e.name === "WANTED")?.value;
+  return daemonContainer(job)?.env?.find((e) => e.name === "WANTED")?.value;
 }
 
 /** The ids that a prepare Job was offered. */
@@ -45,18 +47,11 @@ export function reuseOf(job: Job): number[] {
  * The answer from the Job's Pod; undefined if the Job has not answered yet or the answer is lost.
  */
 export function findingsOf(job: Stored<Job>, pods: readonly Pod[]): Findings | undefined {
-  for (const pod of belongingTo(pods, job)) {
-    const ended = pod.status?.containerStatuses?.[0]?.state?.terminated;
-    if (ended?.exitCode !== 0) continue;
-    const parsed = parseFindings(ended.message ?? "");
-    // the clock of the node may be wrong; the time of the Job comes from the control plane
-    if (parsed !== undefined)
-      return {
-        ...parsed,
-        at: Date.parse(job.status?.completionTime ?? ended.finishedAt ?? "") || 0,
-      };
-  }
-  return undefined;
+  const ended = jobAnswer(belongingTo(pods, job));
+  const parsed = parseFindings(ended?.message ?? "");
+  // the clock of the node may be wrong; the time of the Job comes from the control plane
+  const at = Date.parse(job.status?.completionTime ?? ended?.finishedAt ?? "") || 0;
+  return parsed && { ...parsed, at };
 }
 
 /** The answer of prepare_osds.py. */

@@ -3,6 +3,7 @@ import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { appLabels, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../../daemons/pod/job-container.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { expandReferences, type Job, type Named } from "../../../../kube/index.ts";
@@ -69,7 +70,7 @@ export function prepareJob(context: DaemonContext, input: PrepareInput): Named<J
         hostname: input.hostname,
         image: input.image,
         labels,
-        containerName: "provision",
+        containerName: jobContainers.prepare,
         program: program(),
         wanted: wantedOf(context, input),
         ...(usesLvm && { volumes: [lvmLocks.volume], volumeMounts: [lvmLocks.mount] }),

@@ -1,5 +1,6 @@
 import { appLabels } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../../daemons/pod/job-container.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../../daemons/pod/node-object-name.ts";
 import { hostFolder } from "../../../../daemons/pod/pod-parts.ts";
@@ -42,7 +43,7 @@ export function storeSearchJob(
         hostname,
         image,
         labels,
-        containerName: "search",
+        containerName: jobContainers.storeSearch,
         program: program(),
         wanted: { fsid: context.fsid, earlier: fsid },
         isKeyless: true,

@@ -2,6 +2,7 @@ import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { belongingTo, named } from "../../../../daemons/lookups.ts";
 import { applier } from "../../../../daemons/names.ts";
+import { jobAnswer } from "../../../../daemons/pod/job-container.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import { hasJobEnded, isOutdated, type Job } from "../../../../kube/index.ts";
 import { parseJson } from "../../../../text.ts";
@@ -158,12 +159,10 @@ function storesOn(
   fsid: string,
   hostname: string,
 ): EarlierStore[] | undefined {
-  const ended = named(jobs, storeSearchName(fsid, hostname))
+  const own = named(jobs, storeSearchName(fsid, hostname))
     .filter((job) => earlierOf(job) === fsid)
-    .flatMap((job) => belongingTo(pods, job))
-    .map((pod) => pod.status?.containerStatuses?.[0]?.state?.terminated)
-    .find((state) => state?.exitCode === 0);
-  const stores = parseJson(ended?.message ?? "");
+    .flatMap((job) => belongingTo(pods, job));
+  const stores = parseJson(jobAnswer(own)?.message ?? "");
   if (!Array.isArray(stores)) return undefined;
   return stores.map(([folder, seconds]: readonly [string, number]) => ({
     hostname,

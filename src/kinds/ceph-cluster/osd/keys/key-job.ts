@@ -1,5 +1,6 @@
 import { appLabels } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../../daemons/pod/job-container.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import type { Job } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
@@ -39,7 +40,7 @@ export function keyJob(
         hostname,
         image,
         labels,
-        containerName: "compare",
+        containerName: jobContainers.osdKey,
         program: program(),
         wanted: { fsid: context.fsid, node: hostname, osd: id, uuid, device },
         spec: tolerations ? { tolerations } : {},

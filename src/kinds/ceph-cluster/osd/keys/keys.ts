@@ -4,9 +4,11 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobAnswer } from "../../../../daemons/pod/job-container.ts";
 import {
   createOnce,
   deleteStored,
+  isOwnedBy,
   Job,
   type Pod,
   podsOfJob,
@@ -159,12 +161,7 @@ export function readKeyAnswer(
   job: Job,
   pods: readonly Pod[],
 ): { readonly answer: KeyAnswer; readonly at: number } | undefined {
-  for (const pod of pods) {
-    if (!pod.metadata.ownerReferences?.some(({ uid }) => uid === job.metadata.uid)) continue;
-    const ended = pod.status?.containerStatuses?.[0]?.state?.terminated;
-    const answer = answers.find((each) => each === ended?.message?.trim());
-    if (ended?.exitCode === 0 && answer !== undefined)
-      return { answer, at: Date.parse(ended.finishedAt ?? "") || 0 };
-  }
-  return undefined;
+  const ended = jobAnswer(pods.filter((pod) => isOwnedBy(pod, job.metadata.uid)));
+  const answer = answers.find((each) => each === ended?.message?.trim());
+  return answer && { answer, at: Date.parse(ended?.finishedAt ?? "") || 0 };
 }

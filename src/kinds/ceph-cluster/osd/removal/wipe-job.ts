@@ -1,5 +1,6 @@
 import { appLabels, appOf } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
+import { jobAnswer, jobContainers } from "../../../../daemons/pod/job-container.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
 import type { Job, MergePatch, Pod, Stored } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
@@ -49,7 +50,7 @@ export function wipeJob(
     hostname,
     image,
     labels,
-    containerName: "wipe",
+    containerName: jobContainers.osdWipe,
     program: program(),
     wanted: {
       fsid: context.fsid,
@@ -132,9 +133,7 @@ export interface WipeReport {
  * release.
  */
 export function wipeReportOf(pods: readonly Pod[]): WipeReport | "unknown" {
-  const ended = pods
-    .map(({ status }) => status?.containerStatuses?.[0]?.state?.terminated)
-    .find((each) => each?.exitCode === 0);
+  const ended = jobAnswer(pods);
   const { wiped, left } = (parseJson(ended?.message ?? "") ?? {}) as Partial<WipeReport>;
   return wiped && left ? { wiped, left } : "unknown";
 }

@@ -1,4 +1,5 @@
 import { CephCluster, type CephClusterSpec } from "../../src/api/ceph-cluster/ceph-cluster.ts";
+import { reconnectMs } from "../../src/ceph/commands/mon.ts";
 import { createLane } from "../../src/ceph/lane.ts";
 import { isCsiInstalled } from "../../src/csi/configure/is-csi-installed.ts";
 import { fieldManager } from "../../src/daemons/names.ts";
@@ -239,8 +240,14 @@ export async function createTestWorld({
         await clock.advance(15_000);
         const waitsForMinReady = ({ status }: Deployment) =>
           (status?.readyReplicas ?? 0) > (status?.availableReplicas ?? 0);
+        const waitsForClients =
+          clock.now() - (ceph.state()?.quorumSince ?? 0) < reconnectMs + 15_000 &&
+          typedStore(store)
+            .list(CephCluster)
+            .some(({ status }) => status?.conditions?.some((c) => c.reason === "RemovingMon"));
         if (
           store.version() === before &&
+          !waitsForClients &&
           !typedStore(store).list(Deployment).some(waitsForMinReady)
         )
           return;

@@ -91,8 +91,10 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
     case "clearAway":
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
-    case "hold":
-      return waiting("RemovingMon", sayRemoving(findings, decision), recheck.settling);
+    case "hold": {
+      const after = decision.why.type === "youngQuorum" ? decision.why.leftMs : recheck.settling;
+      return waiting("RemovingMon", sayRemoving(findings, decision), after);
+    }
   }
 }
 

@@ -439,3 +439,30 @@ describe("a healthy mon whose successor needs its ports", () => {
     expect(decideMons(seen)).toMatchObject({ type: "noPlace" });
   });
 });
+
+describe("5 s after an election, clients may know only the oldest mon that serves", () => {
+  const young = { quorumAgeMs: 5000 };
+
+  test.each<[string, ObservedMons, string]>([
+    ["the only mon stays next to its successor", see("a* b", 1, young), "a"],
+    ["it stays in the monmap, if it has left the endpoints", see("a+ b", 1, young), "a"],
+    ["the last of three former mons stays", see("c* d e f", 3, young), "c"],
+    [
+      "it does not make way for its successor",
+      see("c^ d e", 3, { ...young, full: true, clashing: ["c"] }),
+      "c",
+    ],
+  ])("%s", (_name, seen, id) => {
+    const why = { type: "youngQuorum", leftMs: 30_000 };
+
+    expect(decideMons(seen)).toEqual({ type: "hold", id, why });
+    expect(decideMons({ ...seen, quorumAgeMs: 35_000 }).type).toMatch(/dismiss|leaveMap/);
+  });
+
+  test.each([
+    ["a newer mon leaves at once", "a b* c d", "b"],
+    ["an older mon that is out of quorum leaves at once", "a!! b c d", "a"],
+  ])("%s", (_name, mons, id) => {
+    expect(decideMons(see(mons, 3, young))).toEqual({ type: "dismiss", id });
+  });
+});

@@ -1,3 +1,4 @@
+import { reconnectMs } from "../../../ceph/commands/mon.ts";
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { MonView } from "./observe.ts";
@@ -86,6 +87,8 @@ export type MonDecision =
 export type HoldReason =
   | { readonly type: "missing"; readonly ids: readonly string[] }
   | { readonly type: "noneToSpare" }
+  /** Clients that have not reconnected since the last election may know no other mon. */
+  | { readonly type: "youngQuorum"; readonly leftMs: number }
   /**
    * It is running and may be joining: if it joined and then stopped, the others might have no
    * majority.
@@ -117,6 +120,24 @@ const limitsOnRequest: Readonly<FailoverLimits> = { timeoutMs: 60_000, drainDela
  * still replaces a lost mon. It reports the lack of nodes once all possible mons are in quorum.
  */
 export function decideMons(seen: ObservedMons): MonDecision {
+  const decision = decideWithinRoom(seen);
+  const removesMon = decision.type === "dismiss" || decision.type === "leaveMap";
+  const leftMs = reconnectMs - seen.quorumAgeMs;
+  if (removesMon && leftMs > 0 && mayBeLastKnown(seen, decision.id))
+    return { type: "hold", id: decision.id, why: { type: "youngQuorum", leftMs } };
+  return decision;
+}
+
+/**
+ * Whether a client may know no other mon that serves. A client without a connection tries only the
+ * mons of its last monmap, which may date from before any newer mon joined.
+ */
+function mayBeLastKnown({ mons }: ObservedMons, id: string): boolean {
+  const serving = idsOf(ownOf(mons).filter((mon) => mon.isInQuorum));
+  return serving.includes(id) && serving.every((other) => daemonIndex(other) >= daemonIndex(id));
+}
+
+function decideWithinRoom(seen: ObservedMons): MonDecision {
   const room = seen.mayShareNodes ? seen.wanted : roomFor(seen);
   if (room >= seen.wanted) return decide(seen);
   const decision = decide({ ...seen, wanted: room });

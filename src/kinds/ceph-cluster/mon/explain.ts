@@ -1,3 +1,4 @@
+import { reconnectMs } from "../../../ceph/commands/mon.ts";
 import { daemonTrouble } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import {
@@ -266,6 +267,8 @@ function sayHold(reason: HoldReason): string {
       return `mon ${reason.ids.join(", ")} is not in quorum`;
     case "noneToSpare":
       return "removing it would leave fewer than mon.count mons";
+    case "youngQuorum":
+      return `clients may know no other mon, and need up to ${reconnectMs / 1000} s after an election to learn of the others`;
     case "mayJoin":
       return `it is running and ${risk}`;
     case "overdue": {

@@ -3,15 +3,18 @@ import {
   allAre,
   breakMons,
   change,
+  cutPower,
   keyOf,
   live,
   monsOf,
   request,
+  restorePower,
   sayOf,
   startWith,
 } from "../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { reconnectMs } from "../../../ceph/commands/mon.ts";
 import { monIpAnnotation } from "../../../daemons/names.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import {
@@ -118,6 +121,38 @@ describe("on request, the operator replaces a mon", () => {
     const claims = await world.kube.list(PersistentVolumeClaim);
     expect(claims.map((claim) => claim.spec?.storageClassName)).toEqual(["gp2", "gp2", "gp3"]);
   });
+});
+
+test.each([
+  { after: "the operator has restarted it to share its node", isAway: false },
+  { after: "an outage", isAway: true },
+])("the only mon serves next to its successor after $after", async ({ isAway }) => {
+  const world = await startWith(3, { mon: { count: 1 } });
+  if (isAway) {
+    await cutPower(world, "node1");
+    await live(world, 120);
+    await restorePower(world, "node1");
+  } else
+    for (const node of ["node2", "node3"])
+      await change(world, Node, node, { spec: { unschedulable: true } });
+  await ask(world, "a");
+
+  let togetherMs = 0;
+  const messages = new Set<string>();
+  for (let pass = 0; pass < 80 && (await monsOf(world)).monmap !== "b"; pass += 1) {
+    await world.reconcile(request);
+    messages.add((await sayOf(world)).message);
+    if ((await monsOf(world)).quorum === "ab") togetherMs += 2500;
+    await world.clock.advance(2500);
+  }
+
+  expect(await monsOf(world)).toMatchObject({ monmap: "b" });
+  expect(togetherMs).toBeGreaterThanOrEqual(reconnectMs);
+  expect([...messages]).toContainEqual(
+    expect.stringContaining(
+      "Cannot remove mon a on node1 yet: clients may know no other mon, and need up to 35 s after an election to learn of the others",
+    ),
+  );
 });
 
 describe("on the host network without a free node", () => {

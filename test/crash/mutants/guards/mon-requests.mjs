@@ -71,4 +71,22 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/mon/on-request.test.ts",
     named: "could not take the successor",
   },
+  {
+    name: "mon-leaves-before-clients-return",
+    what: "the only mon leaves before its clients have learned of its successor",
+    file: "src/kinds/ceph-cluster/mon/decide.ts",
+    find: "removesMon && leftMs > 0",
+    put: "false",
+    test: "src/kinds/ceph-cluster/mon/on-request.test.ts",
+    named: "serves next to its successor",
+  },
+  {
+    name: "mon-leaves-map-before-clients-return",
+    what: "a mon that has left the endpoints leaves the monmap just after an election",
+    file: "src/kinds/ceph-cluster/mon/decide.ts",
+    find: '|| decision.type === "leaveMap";',
+    put: ";",
+    test: "src/kinds/ceph-cluster/mon/decide.test.ts",
+    named: "after an election",
+  },
 ];

@@ -16,6 +16,7 @@ import {
   holdsVolume,
   indispensableNodes,
   isReportOutdated,
+  isRunningWhole,
   missedNodes,
   movesData,
   stageOf,
@@ -42,7 +43,7 @@ export const turns: fc.Arbitrary<Turn[]> = fc.noShrink(
 export type Nature = "work" | "fault" | "other";
 
 /** One answer of the command, with what the judge knows at that moment. */
-interface Case {
+export interface Case {
   readonly life: Life;
   readonly status: Status;
   /** The beginning of the questions that have timed out. */
@@ -54,6 +55,8 @@ interface Case {
 }
 
 const clientsWait = "clients wait";
+const clientsWrite = "clients write";
+const allIsWhole = "all is whole";
 const cephReports = "Ceph reports on its PGs";
 const dataRests = "no data moves";
 const dataIsCopied = "data is being copied";
@@ -67,7 +70,8 @@ const lastingFacts = (life: Life) => [
   ...cordonsOf(life),
   ...(movesData(life) ? [] : [dataRests]),
   ...(copiesData(life) ? [dataIsCopied] : []),
-  ...(canWrite(life) ? [] : [clientsWait]),
+  canWrite(life) ? clientsWrite : clientsWait,
+  ...(isRunningWhole(life) ? [allIsWhole] : []),
   ...(hasQuorum(life.ceph) && life.ceph.mgrs.length > 0 ? [cephReports] : []),
 ];
 
@@ -75,7 +79,8 @@ const lastingFacts = (life: Life) => [
 const maintenanceMs = 30 * minute;
 const longestWorkMs = maintenanceMs + minute;
 
-const asksForHelp = ({ state }: Status) => state === "fault" || state === "outage";
+const needsUser = (severity: string) => severity === "fault" || severity === "outage";
+const asksForHelp = ({ state }: Status) => needsUser(state);
 
 const admitsBlindness = ({ problems }: Status) =>
   /Ceph does not answer|Ceph cannot say/.test(JSON.stringify(problems));
@@ -94,6 +99,37 @@ function outageIsTold({ life, status, ageOf }: Case): string | undefined {
   const words = [detail, ...remedy.map(({ text }) => text)].join("\n");
   const isPatient = /^wait\b|to follow it|maintenance is over|counts as planned/m.test(words);
   return isPatient ? "clients cannot write, but it advises patience" : undefined;
+}
+
+function outageHasWaitingClients({ life, status, ageOf }: Case): string | undefined {
+  // the mgr hears of a change late
+  if (status.state !== "outage" || ageOf(clientsWrite) <= minute + life.hardware.reportMs)
+    return undefined;
+  return "it reports an outage, but clients can write";
+}
+
+function brokenPartNeedsHelp({ life, status, deeds, ageOf }: Case): string | undefined {
+  // Kubernetes needs most of a minute to miss a node
+  const lasting = brokenParts(life).filter((part) => ageOf(part) > minute);
+  if (lasting.length === 0 || asksForHelp(status)) return undefined;
+  if (status.state !== "progress") return "a part is broken, but its exit code is 0";
+  const hasNodeFailed = deeds.join() === "fault" && missedNodes(life).includes(lasting[0] ?? "");
+  return hasNodeFailed ? "a node has failed, but it says progress" : undefined;
+}
+
+function wholeClusterNeedsNoHelp({ status, unanswered, ageOf }: Case): string | undefined {
+  if (!asksForHelp(status) || ageOf(allIsWhole) <= minute) return undefined;
+  // a Ceph that does not answer is a fault of its own
+  if (unanswered !== undefined && admitsBlindness(status) && status.state === "fault")
+    return undefined;
+  return "it asks for help, but the cluster is whole";
+}
+
+function faultHasRemedy({ status }: Case): string | undefined {
+  const lacksRemedy = status.problems.some(
+    ({ severity, remedy }) => needsUser(severity) && remedy.length === 0,
+  );
+  return lacksRemedy ? "it reports a fault without a remedy" : undefined;
 }
 
 function healthSurvivesANode({ life, status, ageOf }: Case): string | undefined {
@@ -135,7 +171,20 @@ function faultIsNamed({ life, status, deeds, unanswered, ageOf }: Case): string 
   return isNamed ? undefined : "its first problem does not name what is broken";
 }
 
-const rules = [outageIsTold, healthSurvivesANode, progressEnds, workNeedsNoHelp, faultIsNamed];
+const rules = [
+  outageIsTold,
+  outageHasWaitingClients,
+  brokenPartNeedsHelp,
+  wholeClusterNeedsNoHelp,
+  faultHasRemedy,
+  healthSurvivesANode,
+  progressEnds,
+  workNeedsNoHelp,
+  faultIsNamed,
+];
+
+/** What is wrong with an answer; empty if no rule objects. */
+export const objectionsTo = (given: Case): string[] => rules.flatMap((rule) => rule(given) ?? []);
 
 /** A Ceph in which the questions with this beginning time out. */
 function deafTo(connector: CephConnector, unanswered: string): CephConnector {
@@ -181,6 +230,18 @@ export class Judge {
 
   /** Call this after each step of the life. */
   async takeTurn(): Promise<void> {
+    const given = await this.look();
+    if (given === undefined) return;
+    this.states += 1;
+    const { state, problems } = given.status;
+    for (const objection of objectionsTo(given)) {
+      const kind = `${objection} (${state} ${problems[0]?.code ?? "without problems"})`;
+      if (!this.objections.has(kind)) this.objections.set(kind, describe(given));
+    }
+  }
+
+  /** A turn without the judgement; undefined if the judge rests. It holds until the next step. */
+  async look(): Promise<Case | undefined> {
     const life = this.#life;
     const sinceOf = (fact: string) => this.#since.get(fact) ?? life.now;
     this.#since = new Map(lastingFacts(life).map((fact) => [fact, sinceOf(fact)]));
@@ -192,18 +253,13 @@ export class Judge {
       this.#deeds = this.#deeds.map((nature) => (nature === "work" ? "other" : nature));
     const turn = this.#turns[this.#steps % this.#turns.length] ?? "rests";
     this.#steps += 1;
-    if (turn === "rests") return;
+    if (turn === "rests") return undefined;
     const unanswered = turn === "looks" ? undefined : turn.unanswered;
     const { kube, ceph, clock } = life.world;
     const connector = unanswered === undefined ? ceph : deafTo(ceph, unanswered);
     const status = decide(await observe({ kube, connector, clock, namespace }));
-    this.states += 1;
     const ageOf = (fact: string) => (this.#since.has(fact) ? life.now - sinceOf(fact) : -1);
-    const given = { life, status, unanswered, deeds: this.#deeds, ageOf };
-    for (const objection of rules.flatMap((rule) => rule(given) ?? [])) {
-      const kind = `${objection} (${status.state} ${status.problems[0]?.code ?? "without problems"})`;
-      if (!this.objections.has(kind)) this.objections.set(kind, describe(given));
-    }
+    return { life, status, unanswered, deeds: this.#deeds, ageOf };
   }
 }
 

@@ -2,13 +2,14 @@
 // diagnosis, the hazards or `src/capacity`, so that it cannot share their mistakes.
 
 import { isDeepStrictEqual } from "node:util";
-import { Deployment, Job, Node } from "../../../src/kube/kinds.ts";
+import { Deployment, Job, Node, PersistentVolumeClaim } from "../../../src/kube/kinds.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { reportedPgs } from "../../../src/simceph/state/pg-reports.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import { hasPower } from "../../../src/simkube/controllers/nodes.ts";
 import { poolsThatNeed } from "../pgs-that-need.ts";
 import type { Life } from "./months-life.ts";
+import { lacksOf } from "./months-needs.ts";
 import { namespace } from "./months-site.ts";
 
 const pgStatesOf = ({ ceph }: Life) => pgStates(ceph).map(({ state_name }) => state_name);
@@ -67,6 +68,24 @@ export function brokenParts(life: Life): string[] {
     ...dead.map(({ id }) => `osd.${id}`),
     ...(life.now < life.mgrsStartAt ? ["mgr"] : []),
   ];
+}
+
+/** Whether nothing lacks or is broken, all nodes are on, and daemons have their Pods and claims. */
+export function isRunningWhole(life: Life): boolean {
+  const haveTheirPods = life.user
+    .list(Deployment, namespace)
+    .every(({ spec, status }) => (status?.readyReplicas ?? 0) === (spec?.replicas ?? 1));
+  const keepTheirClaims = life.user
+    .list(PersistentVolumeClaim, namespace)
+    .every(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return (
+    haveTheirPods &&
+    keepTheirClaims &&
+    !life.isShutDown &&
+    life.user.list(Node).every(hasPower) &&
+    brokenParts(life).length === 0 &&
+    lacksOf(life).length === 0
+  );
 }
 
 /** A text that changes whenever work gets on. A new Pod alone does not change it. */

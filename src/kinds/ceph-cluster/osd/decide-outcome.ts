@@ -95,7 +95,7 @@ const retriesOf = (findings: OsdFindings) =>
 
 /** The outcome if no OSD is missed. */
 function outcomeOfRest(findings: OsdFindings): Outcome {
-  const { wanted, out, rollout, isDue } = findings;
+  const { out, rollout, isDue } = findings;
   const { held } = rollout;
   const spare = new Set(out.map(({ id }) => `osd.${id}`));
   const pending = rollout.pending.filter((daemon) => !spare.has(daemon));
@@ -107,19 +107,31 @@ function outcomeOfRest(findings: OsdFindings): Outcome {
     return waiting("UpdatingOSDs", sayPending(rollout), recheck.slowWork);
   if (retries.length > 0)
     return blocked("PreparingOSDs", sayPreparationFailed(findings), Math.min(...retries));
-  if (preparations.some((each) => each.state === "preparing" && each.hasStarted))
-    return waiting("PreparingOSDs", sayPreparing(findings));
+  const started = preparations.flatMap((each) =>
+    each.state === "preparing" && each.hasStarted ? each : [],
+  );
+  if (started.length === 0) return outcomeOfDevices(findings, pending);
+  const preparing = waiting("PreparingOSDs", sayPreparing(findings));
+  const areRepeats = started.every(({ isRepeat }) => isRepeat);
+  return areRepeats && outcomeOfDevices(findings, pending).state === "done"
+    ? unsure(preparing)
+    : preparing;
+}
+
+/** The outcome apart from the Jobs that run. `pending` are the OSDs that wait for an update. */
+function outcomeOfDevices(findings: OsdFindings, pending: readonly string[]): Outcome {
+  const { wanted, rollout } = findings;
   if (awaitsNewNode(findings)) return waiting("PreparingOSDs", sayDevicesRefused(findings));
   if (namesUnusable(findings))
     return blocked("DevicesRefused", sayDevicesRefused(findings), recheck.refusal);
   if (wanted.length === 0) {
     // an earlier step reports why no Job has started
-    if (preparations.some(({ state }) => state === "preparing")) return notYet;
+    if (preparationsOf(findings).some(({ state }) => state === "preparing")) return notYet;
     if (requestsOsds(findings))
       return blocked("NoUsableDevices", sayNoDevices(findings), recheck.refusal);
   }
   // the step before reports daemons that wait for their turn
-  return held !== undefined || pending.length > 0 ? notYet : done;
+  return rollout.held !== undefined || pending.length > 0 ? notYet : done;
 }
 
 /** Whether the spec names a node that will accept Pods in a few seconds. */

@@ -10,6 +10,8 @@ import { type StorageNode } from "../storage/storage-nodes.ts";
 import { type ClaimFindings, type ClaimLook, ensureClaims } from "./claims/step.ts";
 import { classOf, isDevice } from "./crush/requested-class.ts";
 import type { Findings } from "./devices/findings.ts";
+import { orphanOsdTime } from "./devices/lost-answer.ts";
+import { outdatedAgainMs } from "./devices/next-look.ts";
 import { type OthersKept, othersKept } from "./devices/others-kept.ts";
 import {
   lookAgain,
@@ -51,7 +53,7 @@ export interface Inspection {
 }
 
 interface InspectionInput
-  extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse" | "withoutDisk"> {
+  extends Omit<PrepareSettings, "kept" | "hopeless" | "reuse" | "withoutDisk" | "orphanOsdAt"> {
   readonly nodes: readonly StorageNode[];
   readonly deployed: readonly PlacedOsd[];
 }
@@ -75,6 +77,7 @@ export async function inspectStorage(
   const withoutDisk = down.filter((osd) => before && missesItsDisk(world, osd, before));
   // the device that the Deployment of a purged OSD names may be a new disk
   const inCeph = deployed.filter((osd) => before === undefined || !isPurged(osd, before));
+  const orphanOsdAt = before && orphanOsdTime(before, deployed);
   const looks = await mapSomeAtOnce(nodes, async (node) => {
     const own = wiped?.has(node.hostname)
       ? { isConfigured: false, reuse: undefined }
@@ -84,7 +87,7 @@ export async function inspectStorage(
       preparation: await prepareNode(
         world,
         act,
-        { ...settings, kept, hopeless, withoutDisk, ...own },
+        { ...settings, kept, hopeless, withoutDisk, orphanOsdAt, ...own },
         node,
         inCeph,
       ),
@@ -96,6 +99,10 @@ export async function inspectStorage(
     before === undefined ? [] : await findSightings(world, act, { down, answers, dump: before });
   const outdated = new Set([
     ...sightings.flatMap((each) => each.outdated),
+    // a disk moves only with an answer of its own node, and that may be lost
+    ...sightings
+      .map(({ osd }) => osd.hostname)
+      .filter((own) => !answers.some(({ hostname }) => hostname === own)),
     ...deployed.flatMap((osd) =>
       before ? nodesToAskAgain(world, osd, { answers, dump: before }) : [],
     ),
@@ -152,16 +159,10 @@ function answersOf(looks: Inspection["looks"]): NodeAnswer[] {
   );
 }
 
-/**
- * Milliseconds between two inspections of a node whose answer is outdated. If the clock of the mons
- * is ahead, each new answer seems outdated too.
- */
-const outdatedAgainMs = 60_000;
-
 /** The preparation with its next inspection as due. */
 function asDue(preparation: Preparation, now: number): Preparation {
   if (preparation.state !== "prepared" || preparation.next === undefined) return preparation;
-  const isRecent = now - (preparation.findings?.at ?? 0) < outdatedAgainMs;
+  const isRecent = now - (preparation.findings?.at ?? preparation.lostAt ?? 0) < outdatedAgainMs;
   return isRecent ? preparation : { ...preparation, again: preparation.next };
 }
 

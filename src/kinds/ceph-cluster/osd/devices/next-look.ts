@@ -12,6 +12,12 @@ import { bootIdAnnotation } from "./prepare-job.ts";
 /** Milliseconds until the operator inspects a refused device again that the spec names. */
 export const refusedAgainMs = 600_000;
 
+/**
+ * Milliseconds between two inspections of a node whose answer is outdated. If the clock of the mons
+ * is ahead, each new answer seems outdated too.
+ */
+export const outdatedAgainMs = 60_000;
+
 /** Refusals of devices that would be OSDs if no error had occurred. */
 const failures: ReadonlySet<DeviceRefusal["code"]> = new Set([
   "silent",

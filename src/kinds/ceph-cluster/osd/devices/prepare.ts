@@ -6,7 +6,7 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Trouble, Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { named } from "../../../../daemons/lookups.ts";
+import { belongingTo, named } from "../../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../../daemons/names.ts";
 import {
   createOnce,
@@ -35,6 +35,13 @@ import { explainOsdExit } from "../explain-exit.ts";
 import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import { sayLookFailed } from "./device-refusal.ts";
 import { askedOf, type Findings, findingsOf, reuseOf } from "./findings.ts";
+import {
+  endOf,
+  isAnswerMissed,
+  isAnswerNeeded,
+  type LostAnswer,
+  namesDeviceWithoutOsd,
+} from "./lost-answer.ts";
 import { isLookDue, looksAtATime, refusedAgainMs } from "./next-look.ts";
 import type { OthersKept } from "./others-kept.ts";
 import { mostRequestBytes, prepareJob, prepareJobNames, requestBytes } from "./prepare-job.ts";
@@ -44,24 +51,35 @@ export type Preparation =
   /**
    * `again`: the next Job that is due while the findings are still valid; `remarks`: what to report
    * about such a Job. `next`: that Job whether it is due or not, unless one is under way.
-   * `startedAt`: when the Job with the findings was created.
+   * `startedAt`: when the Job with the findings was created. `lostAt`: when the latest Job ended,
+   * if its findings are lost.
    */
   | {
       state: "prepared";
       findings: Findings | undefined;
       startedAt?: number;
+      lostAt?: number;
       next?: Named<Job> | undefined;
       again?: Named<Job>;
       remarks?: readonly string[];
     }
-  /** `hasStarted`: false while other steps come first. */
-  | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined }
+  /**
+   * `hasStarted`: false while other steps come first. `isRepeat`: the node may have been inspected
+   * with this request before, and only the Job or its Pod is lost.
+   */
+  | { state: "preparing"; hasStarted: boolean; troubled?: Troubled | undefined; isRepeat?: true }
   | { state: "failed"; troubled: Troubled; recheckAfterMs: number }
   /** The request has more bytes than a Job can get. */
   | { state: "tooLarge"; bytes: number };
 
 /** Milliseconds after which a running Job is reported and no longer delays other Jobs. */
 const lateMs = 600_000;
+
+/**
+ * Milliseconds after a Job's end in which the cache may still lack its Pod. Later, a request for
+ * each Job without a Pod would burden every pass.
+ */
+const cacheLagMs = 60_000;
 
 /** What a node's Job depends on besides its devices. */
 export interface PrepareSettings {
@@ -81,18 +99,23 @@ export interface PrepareSettings {
   readonly reuse: readonly number[] | undefined;
   /** The OSDs whose Pods miss their disks, which may be on any node now. */
   readonly withoutDisk?: readonly PlacedOsd[];
+  /** See `orphanOsdTime`. */
+  readonly orphanOsdAt?: number | undefined;
 }
 
 /** A Job with the current request, and its answer. */
 interface Look {
   readonly job: Stored<Job>;
   readonly findings: Findings | undefined;
+  /** When the Job ended, if its Pod is gone. */
+  readonly lostAt: number | undefined;
 }
 
 /**
  * Inspects a node's devices with one Job, whose answer stays in its Pod. A node whose devices all
- * have OSDs gets no Job. The operator deletes a Job that has an outdated request, failed or lost
- * its answer; the next pass creates a new one.
+ * have OSDs gets no Job. The operator deletes a Job that has an outdated request or has
+ * failed; the next pass creates a new one. A Job that has lost its Pod stays until the next one has
+ * answered.
  */
 export async function prepareNode(
   world: World,
@@ -106,6 +129,7 @@ export async function prepareNode(
     isConfigured,
     reuse,
     withoutDisk = [],
+    orphanOsdAt,
   }: PrepareSettings,
   storage: StorageNode,
   osds: readonly PlacedOsd[],
@@ -142,49 +166,98 @@ export async function prepareNode(
     jobs.filter((job) => !others.includes(job)).map((job) => lookOf(world, act, job)),
   );
 
-  const latest = looks.findIndex(({ findings }) => findings !== undefined);
-  const { job, findings } = looks[latest] ?? {};
-  if (job !== undefined && findings !== undefined) {
-    for (const look of looks.slice(latest + 1)) await removeJob(act, look.job);
-    const remarks =
-      latest > 0 ? await followAgain(world, act, hostname, looks.slice(0, latest)) : [];
-    const following = job.metadata.name === jobNames[0] ? second : first;
-    const next = latest === 0 && others.length === 0 ? following : undefined;
-    const { nodes, deviceIntervalMs: intervalMs } = world;
-    const isDue =
-      next !== undefined &&
-      isLookDue({
-        node,
-        nodes,
-        selection,
-        job,
-        findings,
-        osds,
-        withoutDisk,
-        intervalMs,
-        now: world.now,
-      });
-    return {
-      state: "prepared",
-      findings,
-      remarks,
-      startedAt: Date.parse(job.metadata.creationTimestamp),
-      next,
-      ...(isDue ? { again: next } : {}),
-    };
-  }
-  const [current] = looks;
   const isNeedless =
     asked.reuse.length === 0 && withoutDisk.length === 0 && hasNothingToFind(world, storage, osds);
+  const mayStart = world.ceph !== undefined && isConfigured;
+  const latest = latestOf(looks);
+  if (latest !== undefined) {
+    const later = looks.slice(0, looks.indexOf(latest));
+    for (const look of looks.slice(later.length + 1)) await removeJob(act, look.job);
+    const following = latest.job.metadata.name === jobNames[0] ? second : first;
+    const next = later.length === 0 && others.length === 0 ? following : undefined;
+    const facts = { storage, osds, withoutDisk, orphanOsdAt };
+    return afterLook(world, act, { ...facts, ...latest, later, next, isNeedless, mayStart });
+  }
+  const [current] = looks;
+  // whoever has deleted the Job of a node with OSDs, that is no fault of the cluster
+  const started = (preparation: Preparation) =>
+    others.length === 0 && osdsOn(osds, hostname).length > 0 ? asRepeat(preparation) : preparation;
   if (current !== undefined && !(isNeedless && isComplete(current.job)))
-    return followJob(world, act, current.job);
+    return started(await followJob(world, act, current.job));
   if (current === undefined && others.length > 0) return { state: "preparing", hasStarted: true };
   if (isNeedless) return { state: "prepared", findings: undefined };
   const bytes = first === undefined ? 0 : requestBytes(first);
   if (bytes > mostRequestBytes) return { state: "tooLarge", bytes };
-  if (world.ceph === undefined || !isConfigured || first === undefined)
-    return { state: "preparing", hasStarted: false };
-  return startJob(act, first);
+  if (!mayStart || first === undefined) return { state: "preparing", hasStarted: false };
+  return started(await startJob(act, first));
+}
+
+/**
+ * The look that counts, among those of a node, newest first: one with its answer, or else one that
+ * has lost it.
+ */
+function latestOf(looks: readonly Look[]): Look | undefined {
+  const lost = looks.filter(({ lostAt }) => lostAt !== undefined);
+  return (
+    looks.find(({ findings }) => findings !== undefined) ??
+    lost.find(({ job }) => isComplete(job)) ??
+    lost[0]
+  );
+}
+
+/** Marks an inspection that goes well as one that leaves `Ready` as it is. */
+function asRepeat(preparation: Preparation): Preparation {
+  return preparation.state === "preparing" && preparation.troubled === undefined
+    ? { ...preparation, isRepeat: true }
+    : preparation;
+}
+
+/** A node whose inspection has ended, with or without its answer. */
+interface Inspected extends Look, LostAnswer {
+  /** The Jobs that have started since. */
+  readonly later: readonly Look[];
+  /** The Job of the next inspection; undefined while one is under way. */
+  readonly next: Named<Job> | undefined;
+  readonly isNeedless: boolean;
+  readonly mayStart: boolean;
+}
+
+/** Follows the later inspections of a node, and says whether another one is due. */
+async function afterLook(world: World, act: Act, inspected: Inspected): Promise<Preparation> {
+  const { job, findings, lostAt, later, next, storage } = inspected;
+  const { nodes, deviceIntervalMs: intervalMs, now } = world;
+  const isLost = lostAt !== undefined;
+  if (isLost && isAnswerNeeded(world, inspected)) return askAgain(world, act, inspected);
+  const known = findings ?? { osds: [], refused: [], more: 0, at: lostAt ?? now };
+  const isDue =
+    next !== undefined &&
+    (isLookDue({ ...inspected, ...storage, findings: known, nodes, intervalMs, now }) ||
+      (isLost && isAnswerMissed(inspected, now)));
+  return {
+    state: "prepared",
+    findings,
+    remarks: await followAgain(world, act, storage.hostname, later),
+    startedAt: Date.parse(job.metadata.creationTimestamp),
+    next,
+    ...(isLost ? { lostAt } : {}),
+    ...(isDue ? { again: next } : {}),
+  };
+}
+
+/** Replaces a lost answer at once, or after the usual delay if its Job has failed. */
+async function askAgain(
+  world: World,
+  act: Act,
+  { job, later: [current], next, isNeedless, mayStart }: Inspected,
+): Promise<Preparation> {
+  if (current !== undefined) return asRepeat(await followJob(world, act, current.job));
+  if (isNeedless) {
+    await removeJob(act, job);
+    return { state: "prepared", findings: undefined };
+  }
+  if (next === undefined || !mayStart) return { state: "preparing", hasStarted: false };
+  const mustWait = (retryAfter(job, world.now) ?? 0) > 0;
+  return asRepeat(mustWait ? { state: "preparing", hasStarted: true } : await startJob(act, next));
 }
 
 /** Creates a Job that prepares OSDs. */
@@ -240,10 +313,14 @@ export async function lookAgain(
  * lost.
  */
 async function lookOf(world: World, act: Act, job: Stored<Job>): Promise<Look> {
-  const findings =
-    findingsOf(job, world.pods) ??
-    (isComplete(job) ? findingsOf(job, await podsOfJob(act.live, job)) : undefined);
-  return { job, findings };
+  const cached = belongingTo(world.pods, job);
+  const endedAt = endOf(job);
+  const found = findingsOf(job, cached);
+  if (found !== undefined || endedAt === undefined)
+    return { job, findings: found, lostAt: undefined };
+  const mayBeLate = cached.length > 0 ? isComplete(job) : world.now - endedAt < cacheLagMs;
+  const pods = mayBeLate ? await podsOfJob(act.live, job) : cached;
+  return { job, findings: findingsOf(job, pods), lostAt: pods.length === 0 ? endedAt : undefined };
 }
 
 /**
@@ -320,17 +397,13 @@ function lateTrouble(job: Stored<Job>, now: number): Trouble | undefined {
  * Whether every device has its OSD, and no disk of a node that is gone may be here. The operator
  * can know this without an inspection only if the spec names the devices.
  */
-function hasNothingToFind(
-  world: World,
-  { selection, hostname }: StorageNode,
-  osds: readonly PlacedOsd[],
-): boolean {
-  if (selection.devices.length === 0 || mayAnyHaveMoved(world, osds)) return false;
-  const taken = new Set(osdsOn(osds, hostname).map((osd) => osd.device));
-  return selection.devices.every((d) => taken.has(pathOf(d.fullpath ?? d.name ?? "")));
+function hasNothingToFind(world: World, storage: StorageNode, osds: readonly PlacedOsd[]): boolean {
+  return (
+    storage.selection.devices.length > 0 &&
+    !mayAnyHaveMoved(world, osds) &&
+    !namesDeviceWithoutOsd(storage, osds)
+  );
 }
-
-const pathOf = (name: string) => (name.startsWith("/") ? name : `/dev/${name}`);
 
 const isComplete = (job: Job) => jobEnd(job, "Complete") !== undefined;
 

@@ -46,6 +46,8 @@ export function outcomeOfTrouble(
       return waiting("CreatingPool", message, trouble.recheckAfterMs);
     case "addingCopies":
       return waiting("AddingCopies", message, recheck.slowWork);
+    case "budgetOpen":
+      return waiting("AddingCopies", message, recheck.settling);
     case "pgsInactive":
       return waiting("PlacementGroupsInactive", message, recheck.slowWork);
   }

@@ -24,9 +24,9 @@ import { lookAtPool, type PoolMaps, type PoolView } from "./look-at-pool.ts";
 import { planCreation } from "./plan-creation.ts";
 import { planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
-import type { PoolPgs, PoolTrouble, RejectedAction } from "./pool-trouble.ts";
+import type { PoolPgs, PoolTrouble, RejectedAction, SizeDelay } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
-import { nextSizeStep, type SizeStep } from "./size-steps.ts";
+import { goalOf, isResizing, nextSizeStep } from "./size-steps.ts";
 import { stretched } from "./stretched.ts";
 
 /** What a pass knows in addition to the pool. */
@@ -39,6 +39,8 @@ export interface PoolPass extends Pick<Act, "ceph" | "record"> {
   readonly isForming: boolean;
   /** Whether such a cluster has no OSD yet, or more are on their way. */
   readonly awaitsOsds?: () => Promise<boolean>;
+  /** Whether a drain may stop an OSD now, although the operator keeps budgets; not if absent. */
+  readonly mayEvictOsds?: () => Promise<boolean>;
   /** The options that the mons need before they create a pool. */
   readonly creationOptions?: readonly ConfOption[];
   /** The object's last status shows that its pools existed. It decides only about an event. */
@@ -109,7 +111,7 @@ export async function ensurePool(
     await setPool(ceph, wanted.name, "min_size", String(formerMinSize));
     return ensurePool(pass, wanted);
   }
-  const { actions, progress } = await limitToNextStep(pass, before, plan.actions);
+  const { actions, delay } = await limitToNextStep(pass, before, plan.actions);
   const rejected = await performAll(pass, before, actions);
   // the findings describe the state after the changes
   if (actions.length > 0) view = await lookAtPool(ceph, wanted);
@@ -130,7 +132,7 @@ export async function ensurePool(
   const explained = (trouble: PoolTrouble | undefined) =>
     trouble && outcomeOfTrouble(wanted.name, trouble, remarks, stage);
   const idle = await service(pass, pool);
-  const growing = explained(progress && { type: "addingCopies", pool, ...progress });
+  const growing = explained(delay && { ...delay, pool });
   const outcomes = [explained(rejected), obstacle, explained(lacking), explained(idle), growing];
   return {
     outcome: outcomes.find((outcome) => outcome !== undefined) ?? done,
@@ -161,15 +163,24 @@ export async function specOfCopies(ceph: Ceph, pool: PoolDetail): Promise<PoolSp
   return { replicated: { size: pool.size }, crushRoot: root, failureDomain };
 }
 
-/** Those of the actions that stop no client. */
+/** Those of the actions that stop no client, not even with a drain, and what the others wait for. */
 async function limitToNextStep(
   pass: PoolPass,
   pool: PoolDetail,
   actions: readonly PoolAction[],
-): Promise<SizeStep> {
+): Promise<{ readonly actions: readonly PoolAction[]; readonly delay?: SizeDelay | undefined }> {
   // a new pool has no data to copy
   if (hasFlag(pool, "creating")) return { actions };
-  return nextSizeStep(pool, actions, await lookAtCopies(pass, pool, actions));
+  const facts = await lookAtCopies(pass, pool, actions);
+  const { actions: next, progress } = nextSizeStep(pool, actions, facts);
+  const goal = goalOf(pool, actions, facts.option);
+  const isRising = goal.minSize > pool.min_size && next.some(isResizing);
+  if (isRising && (await pass.mayEvictOsds?.()) === true)
+    return {
+      actions: next.filter((action) => !isResizing(action)),
+      delay: { type: "budgetOpen", goal },
+    };
+  return { actions: next, delay: progress && { type: "addingCopies", ...progress } };
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */

@@ -44,6 +44,8 @@ export function sayTrouble(
       return `Creating pool ${pool}: not all placement groups (${trouble.total}) exist yet (since ${trouble.createTime.slice(0, 19)}Z); if this persists, check ceph osd tree for down OSDs`;
     case "addingCopies":
       return sayAddingCopies(trouble);
+    case "budgetOpen":
+      return `Pool ${pool} keeps min_size ${trouble.pool.min_size} instead of ${trouble.goal.minSize} until PodDisruptionBudget rook-ceph-osd allows no eviction, so that no drain stops its clients; a drain that has begun must end first`;
     case "pgsInactive":
       return `Pool ${pool}: ${sayPgs(trouble.pgs, " are inactive")}; check ceph osd tree for down OSDs`;
   }

@@ -13,14 +13,18 @@ interface Source {
   readonly status: CephStatus;
 }
 
+/** The mons' `osd_pool_default_min_size`; undefined unless it is set. */
+export async function minSizeOption(ceph: Ceph): Promise<string | undefined> {
+  return settingFor(await configDump(ceph), "mon", "osd_pool_default_min_size")?.value;
+}
+
 /** Asks for the option only if the actions change `size`, and for PGs only if they raise `min_size`. */
 export async function lookAtCopies(
   { ceph, status }: Source,
   pool: PoolDetail,
   actions: readonly PoolAction[],
 ): Promise<SizeFacts> {
-  const settings = settingOf(actions, "size") === undefined ? [] : await configDump(ceph);
-  const option = settingFor(settings, "mon", "osd_pool_default_min_size")?.value;
+  const option = settingOf(actions, "size") === undefined ? undefined : await minSizeOption(ceph);
   const isRising = goalOf(pool, actions, option).minSize > pool.min_size;
   if (!isRising || !status.mgrmap.available) return { option, copies: [] };
   const pgs = (await orUndefined(pgsOfPool(ceph, pool.pool_name))) ?? [];

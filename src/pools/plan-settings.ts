@@ -8,6 +8,7 @@ import { type RuleObstacle, ruleOf, rulesNamed } from "./crush-rules.ts";
 import type { PoolView } from "./look-at-pool.ts";
 import { type KeptRule, planRule, type UnnamedRule } from "./plan-rule.ts";
 import type { PoolAction } from "./pool-action.ts";
+import { changesSize } from "./size-steps.ts";
 import { wantedSettings } from "./wanted-settings.ts";
 
 /** Why an existing pool cannot match its spec. */
@@ -84,10 +85,9 @@ export function planSettings(view: PoolView, pool: PoolDetail, wanted: WantedPoo
     );
     return { actions: [...ofRule, ...named], obstacle: obstacle ?? unsafe, remarks: [] };
   }
-  const resize: PoolAction[] =
-    isErasureCoded(wanted.spec) || pool.size === size
-      ? []
-      : [{ type: "set", name: "size", value: String(size), field: "replicated.size" }];
+  const resize: PoolAction[] = changesSize(pool, wanted.spec)
+    ? [{ type: "set", name: "size", value: String(size), field: "replicated.size" }]
+    : [];
   const overwrites: PoolAction[] =
     isErasureCoded(wanted.spec) && !hasFlag(pool, "ec_overwrites")
       ? [{ type: "set", name: "allow_ec_overwrites", value: "true", field: "erasureCoded" }]
@@ -177,7 +177,7 @@ function planParameters(
   const remarks: SettingsRemark[] = [];
   const wanted = wantedSettings(spec);
   const autoscales = (wanted.get("pg_autoscale_mode") ?? pool.pg_autoscale_mode) === "on";
-  const resized = !isErasureCoded(spec) && pool.size !== sizeOf(spec);
+  const resized = changesSize(pool, spec);
   for (const [name, value] of wanted) {
     if (name === "min_size" && lacksSite(pool)) continue;
     const target =

@@ -8,6 +8,7 @@ import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import { wasReady } from "../reconcile/status/report.ts";
 import { creationOptionsOf } from "./creation-options.ts";
 import type { PoolPass } from "./ensure-pool.ts";
+import { mayEvictOsds } from "./may-evict-osds.ts";
 
 /**
  * Milliseconds for which a cluster is new: OSDs will then probably add what is missing in CRUSH.
@@ -15,7 +16,7 @@ import type { PoolPass } from "./ensure-pool.ts";
 const formingMs = 300_000;
 
 /** What `ensurePool` needs of a pass. */
-export function poolPassOf(world: ChildWorld, { ceph, kube, record }: Act): PoolPass {
+export function poolPassOf(world: ChildWorld, { ceph, kube, live, record }: Act): PoolPass {
   const { object, cluster, now } = world;
   const isForming = now - Date.parse(cluster.metadata.creationTimestamp) < formingMs;
   return {
@@ -26,6 +27,7 @@ export function poolPassOf(world: ChildWorld, { ceph, kube, record }: Act): Pool
     stretch: stretchOf(cluster.spec.mon),
     isForming,
     awaitsOsds: async () => isForming && (await areOsdsComing(world, kube)),
+    mayEvictOsds: () => mayEvictOsds(world, live),
     creationOptions: creationOptionsOf(cluster),
     hadPools: wasReady(object),
   };

@@ -2,7 +2,7 @@ import type { StuckPg } from "../ceph/commands/pg.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import type { Places } from "./crush-places.ts";
 import type { PoolAction } from "./pool-action.ts";
-import type { SizeProgress } from "./size-steps.ts";
+import type { SizeProgress, Sizes } from "./size-steps.ts";
 
 /** What is wrong with a pool after the operator has created or changed it. */
 export type PoolTrouble =
@@ -35,10 +35,15 @@ export type PoolTrouble =
       readonly recheckAfterMs: number;
     }
   | { readonly type: "pgsInactive"; readonly pgs: PoolPgs }
-  /** The pool serves, and the next step to the sizes of its spec waits for copies. */
-  | ({ readonly type: "addingCopies"; readonly pool: PoolDetail } & SizeProgress)
+  /** The pool serves, and the next step to the sizes of its spec waits. */
+  | ({ readonly pool: PoolDetail } & SizeDelay)
   /** The mgr does not say whether something is wrong with the PGs. */
   | { readonly type: "pgsUnknown" };
+
+/** A step to other sizes waits for copies, or until no drain may stop an OSD. */
+export type SizeDelay =
+  | ({ readonly type: "addingCopies" } & SizeProgress)
+  | { readonly type: "budgetOpen"; readonly goal: Sizes };
 
 /** An action that Ceph rejected, with Ceph's error. */
 export interface RejectedAction {

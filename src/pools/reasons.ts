@@ -57,7 +57,8 @@ export const poolReasons = {
   AddingCopies: {
     meaning:
       "the pool serves its clients, and gets its new `size` or `min_size` in steps, because Ceph stops a placement group that has fewer copies than `min_size`",
-    helps: "wait for the backfill; if it makes no progress, run `jackdaw status`",
+    helps:
+      "wait for the backfill, and end a drain that has begun; if it makes no progress, run `jackdaw status`",
   },
   ...healthReasons,
   PoolDeletionRefused: {

@@ -1,7 +1,8 @@
 // Ceph stops a PG that has fewer copies than `min_size`, and resets `min_size` with each change of
 // `size`. So a pool that goes from one copy straight to three stops until its backfill has ended.
 
-import { defaultMinSize, type PoolDetail } from "../ceph/commands/pool.ts";
+import { isErasureCoded, type PoolSpec, sizeOf } from "../api/shared/pool-spec.ts";
+import { defaultMinSize, hasFlag, lacksSite, type PoolDetail } from "../ceph/commands/pool.ts";
 import type { PoolAction } from "./pool-action.ts";
 
 /** A pool's `size` and `min_size`. */
@@ -41,9 +42,11 @@ export const settingOf = (actions: readonly PoolAction[], name: string): Setting
 /** An invalid `min_size` takes no part in the steps, so that Ceph rejects it at once. */
 function validMinSize(actions: readonly PoolAction[], size: number): Setting | undefined {
   const action = settingOf(actions, "min_size");
-  const value = Number(action?.value);
-  return Number.isInteger(value) && value >= 1 && value <= size ? action : undefined;
+  return isValidMinSize(Number(action?.value), size) ? action : undefined;
 }
+
+const isValidMinSize = (value: number, size: number) =>
+  Number.isInteger(value) && value >= 1 && value <= size;
 
 /** The sizes that the pool is to have after all of these actions. */
 export function goalOf(
@@ -52,12 +55,43 @@ export function goalOf(
   option: SizeFacts["option"],
 ): Sizes {
   const size = Number(settingOf(actions, "size")?.value ?? pool.size);
-  const asked = validMinSize(actions, size);
-  if (asked !== undefined) return { size, minSize: Number(asked.value) };
-  if (size === pool.size) return { size, minSize: pool.min_size };
-  const usual = defaultMinSize(size, option);
-  return { size, minSize: size > pool.size ? Math.max(usual, pool.min_size) : usual };
+  const asked = Number(settingOf(actions, "min_size")?.value);
+  return { size, minSize: minSizeFor(pool, { size, minSize: asked }, option) };
 }
+
+/** The `min_size` that follows from the asked sizes; their `minSize` may be invalid, or NaN. */
+function minSizeFor(
+  pool: PoolDetail,
+  { size, minSize }: Sizes,
+  option: SizeFacts["option"],
+): number {
+  if (isValidMinSize(minSize, size)) return minSize;
+  if (size === pool.size) return pool.min_size;
+  const usual = defaultMinSize(size, option);
+  return size > pool.size ? Math.max(usual, pool.min_size) : usual;
+}
+
+/** Whether the spec asks for another number of copies than the pool has. */
+export const changesSize = (pool: PoolDetail, spec: PoolSpec): boolean =>
+  !isErasureCoded(spec) && sizeOf(spec) !== pool.size;
+
+/** Whether a pool with data is to get a higher `min_size`. `option` matters only if `changesSize`. */
+export function raisesMinSize(
+  pool: PoolDetail,
+  spec: PoolSpec,
+  option: SizeFacts["option"],
+): boolean {
+  // Ceph itself sets `min_size` while a site is away
+  if (hasFlag(pool, "creating") || lacksSite(pool)) return false;
+  const size = changesSize(pool, spec) ? sizeOf(spec) : pool.size;
+  const minSize = Number(spec.parameters?.["min_size"]);
+  return minSizeFor(pool, { size, minSize }, option) > pool.min_size;
+}
+
+/** Whether the action changes `size` or `min_size`. */
+export const isResizing = (action: PoolAction): boolean =>
+  action.type === "limitMinSize" ||
+  (action.type === "set" && (action.name === "size" || action.name === "min_size"));
 
 /**
  * Limits the actions on `size` and `min_size` to the next step, and keeps all others.

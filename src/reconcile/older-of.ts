@@ -1,5 +1,9 @@
 import type { KubeObject, Stored } from "../kube/index.ts";
 
+/** A text by which objects sort from the oldest to the newest. */
+export const ageOf = ({ metadata }: Stored<KubeObject>): string =>
+  `${metadata.creationTimestamp} ${metadata.uid}`;
+
 /**
  * If several objects refer to the same thing in Ceph, only the oldest one manages it. Returns that
  * object; undefined if it is `object` itself. An object that is being deleted counts until it no
@@ -10,12 +14,11 @@ export function olderOf<T extends Stored<KubeObject>>(
   all: readonly T[],
   thingOf: (each: T) => string,
 ): T | undefined {
-  const age = ({ metadata }: T) => `${metadata.creationTimestamp} ${metadata.uid}`;
   const thing = thingOf(object);
   const others = all.filter(
     (other) => thingOf(other) === thing && other.metadata.uid !== object.metadata.uid,
   );
   return others
-    .filter((other) => age(other) < age(object))
-    .sort((a, b) => (age(a) < age(b) ? -1 : 1))[0];
+    .filter((other) => ageOf(other) < ageOf(object))
+    .sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))[0];
 }

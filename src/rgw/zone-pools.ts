@@ -44,6 +44,19 @@ const metadataPoolsOf = (zone: string) =>
   );
 const dataPoolOf = (zone: string) => `${zone}.rgw.buckets.data`;
 
+const poolsNamedAfter = ({ metadata: { name }, spec }: ZoneOwner) =>
+  sharesPools(spec) ? [] : [...metadataPoolsOf(name), dataPoolOf(name)];
+const specFor = ({ metadata: { name }, spec }: ZoneOwner, pool: string) =>
+  givenPool(pool === dataPoolOf(name) ? spec.dataPool : spec.metadataPool);
+
+/** The pools that the object's spec describes. `.rgw.root` follows only the oldest such object. */
+export function specsOfZonePools(object: ZoneOwner): Pick<WantedPool, "name" | "spec">[] {
+  return [rootPool, ...poolsNamedAfter(object)].flatMap((name) => {
+    const spec = specFor(object, name);
+    return spec === undefined ? [] : [{ name, spec }];
+  });
+}
+
 /** Metadata pools stay small, and a zone has six of them. */
 const metadataPgs = 8;
 
@@ -74,14 +87,12 @@ export async function ensureZonePools(
     };
 
   const common = { application: "rgw", ...clusterDefaultsOf(cluster) };
-  const own = sharesPools(spec) ? [] : [...metadataPoolsOf(name), dataPoolOf(name)];
+  const own = poolsNamedAfter(object);
   const root = await rootSpec(world, act, there);
   const wanted = [rootPool, ...own].flatMap((pool): WantedPool[] => {
-    const isData = pool === dataPoolOf(name);
-    const given = pool === rootPool ? root : givenPool(isData ? spec.dataPool : spec.metadataPool);
-    return given === undefined
-      ? []
-      : [{ ...common, name: pool, spec: given, initialPgs: isData ? undefined : metadataPgs }];
+    const given = pool === rootPool ? root : specFor(object, pool);
+    const initialPgs = pool === dataPoolOf(name) ? undefined : metadataPgs;
+    return given === undefined ? [] : [{ ...common, name: pool, spec: given, initialPgs }];
   });
   const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool, maps)));
   const used = [...shared.all, ...own, rootPool].filter((pool) =>

@@ -1,7 +1,3 @@
-import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
-import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { mayFillAnother } from "../../capacity/loss.ts";
@@ -18,7 +14,6 @@ import { acceptedBy, findHazards, type Hazard } from "../../hazards/find-hazards
 import type { HazardFacts } from "../../hazards/hazard.ts";
 import { hasNodesToSpare } from "../../hazards/node-rules.ts";
 import { spaceRules } from "../../hazards/space-rules.ts";
-import type { Kind, KubeObject } from "../../kube/index.ts";
 import {
   architecturesOf,
   operatorPodsFor,
@@ -27,6 +22,7 @@ import {
 import { hazardResult } from "../../reconcile/pass/hazard-result.ts";
 import { doneFor, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "./pass/act.ts";
+import { objectsWithPools } from "./pass/objects-with-pools.ts";
 import type { StepResult } from "./pass/outcome.ts";
 import type { ClusterEvent } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
@@ -91,17 +87,6 @@ export async function checkCephHazards(
     found: { crush },
     ...(isUnanswered && { outcome: doneFor(recheck.repair) }),
   };
-}
-
-async function objectsWithPools(
-  { context: { namespace } }: World,
-  { kube }: Act,
-): Promise<KubeObject[]> {
-  const kinds: readonly Kind[] = [CephBlockPool, CephFilesystem, CephObjectStore, CephObjectZone];
-  const lists = await Promise.all(
-    kinds.map((kind) => unlessKubeError(kube.list(kind, { namespace }), "notFound")),
-  );
-  return lists.flatMap((list) => list ?? []);
 }
 
 /**

@@ -3,10 +3,12 @@ import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { unsupportedFields } from "../../api/ceph-cluster/unsupported.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { sizeOf } from "../../api/shared/pool-spec.ts";
 import { CephConnection } from "../../csi/configure/ceph-connection.ts";
 import { OperatorConfig } from "../../csi/configure/mount-options.ts";
 import { triggerMarked } from "../../csi/configure/profile-owner.ts";
 import { Driver } from "../../csi/observe/drivers.ts";
+import { poolsOf } from "../../hazards/pool-rules.ts";
 import {
   ConfigMap,
   CronJob,
@@ -26,6 +28,7 @@ import { ServiceMonitor } from "./metrics/service-monitor.ts";
 import { ofMons } from "./mon/pod/ensure-claims.ts";
 import { nodeView } from "./node-view.ts";
 import { names } from "./pass/names.ts";
+import { poolKinds } from "./pass/objects-with-pools.ts";
 import {
   clusterEvents,
   clusterReasons,
@@ -106,6 +109,15 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
       const namespace = parameters?.["clusterID"];
       return namespace === undefined ? [] : triggerNamespace(namespace);
     }),
+    // the OSDs' budget closes before a pool gets a higher `min_size`
+    ...poolKinds.map((kind) =>
+      triggerViewed(
+        kind,
+        (object) =>
+          poolsOf(object).map(({ pool }) => [sizeOf(pool), pool.parameters?.["min_size"]]),
+        ({ metadata }) => triggerNamespace(metadata.namespace),
+      ),
+    ),
     // any cluster may use any node
     triggerViewed(Node, nodeView, () => triggerNamespace()),
   ],

@@ -1,5 +1,6 @@
 import { pgState } from "../state/placement-groups.ts";
 import { flaggedPools, levelOf } from "../state/sim-space.ts";
+import type { PoolChange } from "../state/sim-state.ts";
 import {
   fullVersion,
   releaseName,
@@ -255,5 +256,15 @@ export function shownPools(state: SimState): SimPool[] {
     peering_crush_bucket_target: 2,
     peering_crush_bucket_barrier: bucketTypes[state.stretch.domain] ?? 0,
   };
-  return flaggedPools(state).map((pool) => ({ ...peering, ...pool }));
+  return flaggedPools(state).map((pool) => ({
+    ...peering,
+    ...poolAt(state.osdEpoch, pool, state.poolChanges?.get(pool.pool)),
+  }));
+}
+
+/** A pool as the map of an epoch has it; `change` is the pool's last one. */
+export function poolAt(epoch: number, pool: SimPool, change: PoolChange | undefined): SimPool {
+  if (change !== undefined && epoch < change.epoch)
+    return poolAt(epoch, change.before, change.earlier);
+  return { ...pool, last_change: String(change?.epoch ?? 1) };
 }

@@ -19,6 +19,7 @@ import {
   osdTree,
   osdUsage,
   pgsOn,
+  poolAt,
 } from "./osd-answers.ts";
 import { list, monVersion, refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
@@ -33,17 +34,14 @@ export const osdHandlers: Readonly<SimHandlers> = {
     const at = state.osdEpochs.get(Number(command["epoch"]));
     if (at === undefined)
       throw refuse(call, "ENOENT", `there is no map for epoch ${text(call, "epoch")}`);
-    // for old epochs only the time, the blocklist and the last change of each pool are known
+    // for old epochs only the time, the blocklist and the pools are known
     return {
       epoch: Number(command["epoch"]),
       fsid: state.fsid,
       modified: stamp(at),
-      pools: state.pools.map((pool) => {
-        const change = state.poolChanges?.get(pool.pool);
-        return change !== undefined && Number(command["epoch"]) < change.epoch
-          ? change.before
-          : pool;
-      }),
+      pools: state.pools.map((pool) =>
+        poolAt(Number(command["epoch"]), pool, state.poolChanges?.get(pool.pool)),
+      ),
       ...blocklistAt(state, Number(command["epoch"])),
     };
   },

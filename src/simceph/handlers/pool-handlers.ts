@@ -1,6 +1,7 @@
 import type { CephCommand } from "../../ceph/ceph.ts";
 import { resizePool } from "../state/data-moves.ts";
 import { changeOsdMap } from "../state/observe.ts";
+import { delayReports } from "../state/pg-reports.ts";
 import { pgState } from "../state/placement-groups.ts";
 import { smallestSize } from "../state/sim-pools.ts";
 import { bucketObjects } from "../state/sim-realm-data.ts";
@@ -22,7 +23,6 @@ export const poolHandlers: Readonly<SimHandlers> = {
     command["detail"] === "detail"
       ? shownPools(state).map(({ pool, ...rest }) => ({
           pool_id: pool,
-          last_change: String(state.poolChanges?.get(pool)?.epoch ?? 1),
           ...rest,
         }))
       : state.pools.map(({ pool_name }) => pool_name),
@@ -183,10 +183,12 @@ function replace({ state, now }: SimCall, pool: SimPool): string {
   const at = state.pools.findIndex((each) => each.pool === pool.pool);
   const before = state.pools[at];
   if (before === undefined || JSON.stringify(before) === JSON.stringify(pool)) return "";
+  if (pool.size !== before.size || pool.min_size !== before.min_size) delayReports(state, now);
   state.pools[at] = pool;
   changeOsdMap(state, now);
   state.poolChanges ??= new Map();
-  state.poolChanges.set(pool.pool, { epoch: state.osdEpoch, before });
+  const earlier = state.poolChanges.get(pool.pool);
+  state.poolChanges.set(pool.pool, { epoch: state.osdEpoch, before, earlier });
   if (pool.size !== before.size) resizePool(state, before, pool.size, now);
   return "";
 }

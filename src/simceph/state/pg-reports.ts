@@ -26,8 +26,8 @@ export function changeMgr(state: SimState, hasSuccessor: boolean, now: number): 
 }
 
 /**
- * Call this before an OSD goes up or down. The mgr hears nothing at first, and then that the PGs
- * are peering.
+ * Call this before an OSD goes up or down, or a pool gets other sizes. The mgr hears nothing at
+ * first, and then that the PGs are peering.
  */
 export function delayReports(state: SimState, now: number): void {
   const { reportMs = 0 } = state.pace ?? {};

@@ -56,8 +56,8 @@ export interface SimState {
   pace?: CephPace;
   /** By pool id, after a rise of `size`: the copies that exist, and when the others will. */
   growingPools?: Map<number, { readonly copies: number; readonly until: number }>;
-  /** By pool id: the epoch of its last change, and what it was before. */
-  poolChanges?: Map<number, { readonly epoch: number; readonly before: SimPool }>;
+  /** By pool id: its last change. */
+  poolChanges?: Map<number, PoolChange>;
   readonly mgrModules: Set<string>;
   /**
    * Modules that are missing in the mgrs' image (empty reason) or cannot run, each with the reason.
@@ -328,4 +328,11 @@ export function globalSetting(
     if (setting !== undefined) return setting.value;
   }
   return undefined;
+}
+
+/** A change of a pool: its epoch, what the pool was before, and the change that had made it so. */
+export interface PoolChange {
+  readonly epoch: number;
+  readonly before: SimPool;
+  readonly earlier?: PoolChange | undefined;
 }

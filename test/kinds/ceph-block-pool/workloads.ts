@@ -1,5 +1,5 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
-import type { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
+import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import type { SimPool } from "../../../src/simceph/state/sim-state.ts";
 import { type CrashWorld, clusterKey, clusterOf } from "../../crash/crash-world.ts";
 import { smallCluster } from "../../crash/small-cluster.ts";
@@ -75,13 +75,10 @@ const pairs: Spec = {
   replicated: { size: 4, replicasPerFailureDomain: 2, subFailureDomain: "osd" },
 };
 
-/**
- * A pool with data goes from one copy to three. Its cluster has no budgets, because these follow a
- * pool's new size only in the CephCluster's next pass.
- */
-const growth = (name: string, from: CephCluster): Workload => ({
+/** A pool with data goes from one copy to three, in a cluster with budgets. */
+const growth = (name: string, spec: CephClusterSpec): Workload => ({
   name,
-  from,
+  from: smallCluster({ ...spec, disruptionManagement: { managePodBudgets: true } }),
   before: create({ replicated: { size: 1, requireSafeReplicaSize: false } }),
   act: (world) => {
     world.sim.ceph.setPace({ backfillMs: 60_000 });
@@ -150,11 +147,10 @@ export const workloads: readonly Workload[] = [
         "the pool has its old size",
       ),
   },
-  growth("add-copies-to-pool", smallCluster()),
-  growth(
-    "add-copies-with-default-min-size",
-    smallCluster({ cephConfig: { global: { osd_pool_default_min_size: "2" } } }),
-  ),
+  growth("add-copies-to-pool", {}),
+  growth("add-copies-with-default-min-size", {
+    cephConfig: { global: { osd_pool_default_min_size: "2" } },
+  }),
   {
     name: "move-pool",
     from: clusterOf(),

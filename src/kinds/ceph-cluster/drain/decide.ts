@@ -19,6 +19,10 @@ export type DrainRegime =
       readonly waiting: readonly string[];
     };
 
+/** Whether the budgets may then allow the eviction of any OSD, whatever its failure domain. */
+export const mayAllowAny = (regime: DrainRegime): boolean =>
+  regime.type === "asItIs" || (regime.type === "any" && regime.maxUnavailable > 0);
+
 /** The facts behind the decision. */
 export interface DrainFacts {
   readonly osds: readonly OsdOutage[];

@@ -9,6 +9,7 @@ import { whyNotStop } from "../storage/why-not-stop.ts";
 import type { DrainRegime } from "./decide.ts";
 import type { ExhaustedBudget } from "./exhausted-budgets.ts";
 import type { OsdOutage } from "./osd-outages.ts";
+import type { RisingPool } from "./rising-pools.ts";
 
 /** The facts to report about a drain. */
 export interface DrainStory {
@@ -73,6 +74,18 @@ export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
   const lacksPlaces =
     has(/undersized/) && !has(/recover|backfill|creating|peering|activating|unknown/);
   return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
+}
+
+/** Says for which pools the budget is closed; empty without any. */
+export function sayRising(rising: readonly RisingPool[] = []): string[] {
+  if (rising.length === 0) return [];
+  const objects = [
+    ...new Set(rising.map(({ object }) => `${object.kind} ${object.metadata.name}`)),
+  ];
+  const pools = `${plural(rising.length, "pool")} ${sayObjects(rising.map(({ pool }) => pool))}`;
+  return [
+    `PodDisruptionBudget ${names.osdBudget} allows no eviction until min_size has risen in ${pools}; if that takes minutes, see the status of ${sayObjects(objects)}`,
+  ];
 }
 
 /** PGs are also undersized just after an OSD has returned, so their states justify no change. */

@@ -2,8 +2,6 @@ import { isDeepStrictEqual } from "node:util";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import { crushRules, setBucketFlag, unsetBucketFlag } from "../../../ceph/commands/crush.ts";
 import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/commands/osd.ts";
-import { currentPgs } from "../../../ceph/commands/pg.ts";
-import { orUndefined, unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
@@ -26,15 +24,10 @@ import { done, doneFor, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { askToStopOsds } from "../storage/ask-to-stop-osds.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
-import {
-  type DrainFacts,
-  type DrainRegime,
-  decideDrain,
-  drainedDomain,
-  questionableRest,
-} from "./decide.ts";
+import { type CheckedDecision, decideOnCurrentPgs } from "./check-decision.ts";
+import { type DrainRegime, drainedDomain, mayAllowAny, questionableRest } from "./decide.ts";
 import { exhaustedBudgets } from "./exhausted-budgets.ts";
-import { type DrainStory, explainDrain, sayExhausted, sayUnclean } from "./explain.ts";
+import { type DrainStory, explainDrain, sayExhausted, sayRising, sayUnclean } from "./explain.ts";
 import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
 import { isOnlyHostOfSite } from "./is-only-host-of-site.ts";
 import { isPlacedAsLabelled } from "./is-placed-as-labelled.ts";
@@ -58,7 +51,7 @@ import {
  * reports every budget of the cluster's Pods that a drain waits for.
  */
 export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResult<never>> {
-  const { outcome, remarks = [] } = await followDrains(world, act);
+  const { outcome, remarks = [], additions = [] } = await followDrains(world, act);
   const exhausted = exhaustedBudgets(
     await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace }),
     world,
@@ -70,7 +63,7 @@ export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResu
     return {
       outcome,
       remarks: isUncleanSaid ? [] : remarks,
-      additions: sayExhausted(exhausted, world.ceph?.status),
+      additions: [...additions, ...sayExhausted(exhausted, world.ceph?.status)],
     };
   }
   // the message about a drain already says which Pods are missing
@@ -78,7 +71,7 @@ export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResu
     exhausted.filter(({ hostnames }) => hostnames.length > 0),
     world.ceph?.status,
   );
-  return { outcome: { ...outcome, message: [outcome.message, ...said].join("; ") } };
+  return { outcome: { ...outcome, message: [outcome.message, ...said].join("; ") }, additions };
 }
 
 async function followDrains(world: World, act: Act): Promise<StepResult<never>> {
@@ -110,11 +103,12 @@ async function followDrains(world: World, act: Act): Promise<StepResult<never>> 
       maintenanceMs: 0,
       now: world.now,
     };
-    const { regime, pgs } = await decideOnCurrentPgs(world, act, facts, cached);
+    const decision = await decideOnCurrentPgs(world, act, facts, cached);
+    const { regime } = decision;
     await carryOut(
       world,
-      // with clean PGs the budget can only be relaxed, and that may wait until the cache is current
-      pgs === "clean" ? { ...act, live: act.kube } : act,
+      // only closing the budget cannot wait until the cache is current
+      mayAllowAny(regime) ? { ...act, live: act.kube } : act,
       planBudgets(regime, {
         budgets: cached,
         domains: [],
@@ -124,35 +118,12 @@ async function followDrains(world: World, act: Act): Promise<StepResult<never>> 
       }),
       "host",
     );
-    return settled(world, pgs);
+    return settled(world, decision);
   }
   if (isQuiet && cached.length === 0) return { outcome: done };
   return managePodBudgets
     ? await manage(world, act, deployments, reported)
     : { outcome: await leave(world, act, deployments) };
-}
-
-/**
- * Decides, and asks the mgr itself before budgets allow more than they do. The status may still
- * have the report of a mgr that has just ended, or of the one before a new mgr.
- */
-async function decideOnCurrentPgs(
-  { context }: World,
-  { ceph, signal }: Act,
-  facts: DrainFacts,
-  budgets: readonly OsdBudget[],
-): Promise<{ readonly regime: DrainRegime; readonly pgs: PgHealth }> {
-  const regime = decideDrain(facts);
-  const allowsMore =
-    regime.type === "any" &&
-    budgets.some((each) => regime.maxUnavailable > (each.type === "any" ? each.maxUnavailable : 0));
-  if (!allowsMore) return { regime, pgs: facts.pgs };
-  const states = await orUndefined(currentPgs(ceph, { signal, timeoutMs: unansweredAgainMs }));
-  const pgs =
-    states === undefined
-      ? "settling"
-      : pgHealthOf(states, context.spec.disruptionManagement.pgHealthyRegex);
-  return { regime: decideDrain({ ...facts, pgs }), pgs };
 }
 
 /**
@@ -195,7 +166,8 @@ async function manage(
       : await askToStopOsds(ceph, act, rest, map.pools, { mayEmptySite });
   const maintenanceMs = world.context.spec.disruptionManagement.osdMaintenanceTimeoutMs;
   const facts = { osds, pgs: reported, open, restMayStop: verdict?.ok, maintenanceMs, now };
-  const { regime, pgs } = await decideOnCurrentPgs(world, act, facts, seen.budgets);
+  const decision = await decideOnCurrentPgs(world, act, facts, seen.budgets);
+  const { regime } = decision;
   const actions = await asCordoned(world, act, planBudgets(regime, seen));
   const failed = await carryOut(world, act, actions, seen.domainType);
   const isAnyAway = osds.some((osd) => osd.isAway);
@@ -215,8 +187,11 @@ async function manage(
         [...story, ...failed].join("; "),
         Math.max(recheck.change, Math.min(recheck.repair, untilNext(regime, seen, now))),
       ),
+      additions: sayRising(decision.rising),
     };
-  return isAnyAway ? { outcome: doneFor(recheck.slowWork) } : settled(world, pgs);
+  return isAnyAway
+    ? { outcome: doneFor(recheck.slowWork), additions: sayRising(decision.rising) }
+    : settled(world, decision);
 }
 
 const changesBudget = ({ type }: BudgetAction) => type !== "setNoout" && type !== "unsetNoout";
@@ -471,8 +446,13 @@ function tell(
   return explainDrain({ closed, osds, monsOut, regime, restStaysFor, now: world.now });
 }
 
-/** No OSD is down. PGs that are not clean yet only delay drains. */
-function settled({ ceph }: World, pgs: PgHealth): StepResult<never> {
+/** No OSD is down. What keeps the budget closed only delays drains. */
+function settled(
+  { ceph }: World,
+  { pgs, rising = [], reportedInMs }: CheckedDecision,
+): StepResult<never> {
+  if (rising.length > 0) return { outcome: doneFor(recheck.repair), additions: sayRising(rising) };
+  if (reportedInMs !== undefined) return { outcome: doneFor(reportedInMs) };
   if (pgs === "clean") return { outcome: done };
   const outcome: Outcome = doneFor(pgs === "settling" ? recheck.settling : recheck.repair);
   // the mgrs' step reports a missing mgr

@@ -38,8 +38,9 @@ export const mutants = [
     ...slow,
     name: "drain-trusts-a-former-mgr",
     what: "a budget is relaxed by the report of the mgr before a new one",
-    find: "if (!allowsMore)",
-    put: "if (true)",
+    file: "src/kinds/ceph-cluster/drain/check-decision.ts",
+    find: "await askMgr(world, act)",
+    put: "facts.pgs",
     named: "former mgr",
   },
   {

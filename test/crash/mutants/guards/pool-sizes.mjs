@@ -1,6 +1,8 @@
 import { inFile } from "../in-file.mjs";
 
 const test = "src/pools/more-copies.test.ts";
+const drain = "src/kinds/ceph-cluster/drain";
+const withBudgets = `${drain}/old-reports.test.ts`;
 
 /** The guards before the operator raises or lowers the `min_size` of a pool. */
 export const mutants = [
@@ -24,6 +26,36 @@ export const mutants = [
       "a user has set",
       "former?.size !== pool.size - 1",
       "former === undefined",
+    ],
+  ]),
+  ...inFile("src/pools/ensure-pool.ts", withBudgets, [
+    [
+      "min-size-rises-with-open-budget",
+      "after the budget has closed",
+      "if (isRising &&",
+      "if (false &&",
+    ],
+  ]),
+  ...inFile("src/pools/may-evict-osds.ts", withBudgets, [
+    [
+      "min-size-rises-during-a-drain",
+      "end of a drain",
+      "forAll?.spec?.maxUnavailable !== 0",
+      "forAll?.spec?.maxUnavailable",
+    ],
+    ["min-size-rises-during-an-eviction", "evicted just before", '?? "") > now', '?? "") < 0'],
+  ]),
+  ...inFile(`${drain}/check-decision.ts`, withBudgets, [
+    ["min-size-closes-no-budget", "closes for", "if (rising.length > 0)", "if (false)"],
+  ]),
+  ...inFile(`${drain}/unreported-change.ts`, withBudgets, [
+    ["old-report-of-an-osd-opens", "an OSD returns", "ofOsds ?? since,", ""],
+    ["old-report-of-a-pool-opens", "no drain begin", ", ofPools ?? since", ""],
+    [
+      "old-report-behind-a-change-opens",
+      "changed again",
+      "return resizedAt(act, former.pools, since);",
+      "return undefined;",
     ],
   ]),
 ];

@@ -159,6 +159,19 @@ test.each([
     expect.stringContaining("the same address"),
   ],
   ['BlueFS.cc: 3137: ceph_abort_msg("bluefs enospc")', expect.stringContaining("too full")],
+  [
+    "bluestore(/var/lib/ceph/osd/ceph-0) _txc_add_transaction error (28) No space left on device not handled on operation 10 (op 0, counting from 0)",
+    expect.stringContaining("enlarge the disk; do not wipe it"),
+  ],
+  [
+    "bluestore(/var/lib/ceph/osd/ceph-1) _do_write _do_alloc_write failed with (28) No space left on device",
+    expect.stringContaining("enlarge the disk; do not wipe it"),
+  ],
+  [
+    "IO error: No space left on device: While appending to file: /var/lib/ceph/mon/ceph-a/store.db/000019.log: No space left on device",
+    expect.stringContaining("the mon's disk is full"),
+  ],
+  ["mkdir /var/lib/ceph/osd/ceph-3: no space left on device", "free up disk space on the node"],
   ["bluefs mount failed to replay log: (14) Bad address", expect.stringContaining("damaged")],
   [
     "osd.1 7 heartbeat_check: no reply from 192.0.2.1:6802 osd.2",
@@ -241,3 +254,11 @@ test.each([
     expect([words, remedyFor(words)]).toEqual([error, remedy]);
   },
 );
+
+test("an OSD's own full disk comes before the general error that follows it", () => {
+  const log =
+    line(-1, "bluefs _allocate allocation failed, needed 0x80cbb") +
+    line(-1, "rocksdb: IO error: No space left on device");
+
+  expect(remedyFor(lastWords(log))).toContain("the OSD's own disk is too full");
+});

@@ -25,6 +25,14 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
     /While lock file: .*store\.db/,
     "another process has the mon's store open: look for an old Pod or ceph-mon on the node",
   ],
+  [
+    /bluefs enospc|bluefs _allocate (unable|allocation failed)|ENOSPC from bluestore|(_txc_add_transaction|_do_alloc_write) .*(No space left on device|failed to allocate)/,
+    "the OSD's own disk is too full or too fragmented: enlarge the disk; do not wipe it while PGs lack copies",
+  ],
+  [
+    /store\.db.*no space left on device/i,
+    "the mon's disk is full: free space there or enlarge it, but delete nothing in the mon's folder",
+  ],
   [/no space left on device/i, "free up disk space on the node"],
   [
     /unable to find any \S+ address in networks \S+ interfaces '\w/i,
@@ -127,10 +135,6 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   [
     /store\.db\/CURRENT: does not exist|MonitorDBStore\.h: \d+: (FAILED|ceph_abort)/,
     "the mon's store is damaged or incomplete: while the other mons have a quorum, let the operator replace this one; otherwise see jackdaw recover --dry-run",
-  ],
-  [
-    /bluefs enospc|bluefs _allocate (unable|allocation failed)/,
-    "the OSD's disk is too full or too fragmented for its database: enlarge the disk; do not wipe it while PGs lack copies",
   ],
   [
     /failed to read label for .*\(5\) Input\/output error/,

@@ -1,8 +1,8 @@
 import { type CephVersion, compareCephVersions } from "./ceph-version.ts";
 
 /**
- * The version to use in each release of Ceph. Advice stays within a release, because an update to
- * the next one cannot be undone.
+ * The version to use in each release of Ceph. Advice stays within a release that has a mend, because
+ * an update to the next one cannot be undone.
  */
 export const recommendedVersions = { 18: "18.2.7", 19: "19.2.7", 20: "20.2.5" } as const;
 
@@ -31,11 +31,23 @@ export interface KnownFault {
   readonly isRefused: boolean;
   /** The address of the report. */
   readonly source: string;
+  /**
+   * What a user accepts; if absent, the version. Each fault that is added to this list needs one,
+   * because users have accepted the version for the faults that were known then.
+   */
+  readonly cause?: string;
+  /** Set if no version of the same release mends the fault. */
+  readonly needsNewerRelease?: true;
   /** Defaults of options for `ceph-osd --mkfs` that spare new OSDs the fault. */
   readonly mkfsDefaults?: Readonly<Record<string, string>>;
 }
 
-const securityRelease = "https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/";
+const securityHoles = {
+  type: "securityHoles",
+  isRefused: false,
+  source: "https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/",
+  cause: "CVE-2025-30156",
+} as const;
 
 const knownFaults: readonly KnownFault[] = [
   {
@@ -96,22 +108,26 @@ const knownFaults: readonly KnownFault[] = [
     source: "https://github.com/rook/rook/issues/17568",
   },
   {
-    type: "securityHoles",
+    ...securityHoles,
+    versions: [
+      [18, 2, 0],
+      [18, 2, Infinity],
+    ],
+    needsNewerRelease: true,
+  },
+  {
+    ...securityHoles,
     versions: [
       [19, 2, 0],
       [19, 2, 5],
     ],
-    isRefused: false,
-    source: securityRelease,
   },
   {
-    type: "securityHoles",
+    ...securityHoles,
     versions: [
       [20, 2, 0],
       [20, 2, 3],
     ],
-    isRefused: false,
-    source: securityRelease,
   },
   {
     type: "lacksKeyType",

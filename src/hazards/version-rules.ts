@@ -3,6 +3,7 @@ import {
   faultsOf,
   type KnownFault,
   type RgwFault,
+  recommendedVersions,
   rgwFaultsOf,
   versionWithout,
 } from "../ceph/known-faults.ts";
@@ -98,14 +99,22 @@ export function sayFault({ type, source }: KnownFault, operator: Operator = "jac
   return `${faultWords[type]}${precaution} (${source})`;
 }
 
+/** One finding for the faults that have the same cause. */
 function faultyVersion(_cluster: KubeObject, facts: HazardFacts): HazardFinding[] {
   const { cephVersion, architectures, operator } = facts;
-  const faults = cephVersion === undefined ? [] : faultsOf(cephVersion, architectures);
-  const [first] = faults;
-  if (cephVersion === undefined || first === undefined) return [];
-  const harms = faults.map((fault) => sayFault(fault, operator)).join(", and ");
-  const message = `the cluster runs Ceph ${sayVersion(cephVersion)}, ${harms}; update to ${versionWithout(first)} or later`;
-  return [{ field: "spec.cephVersion.image", cause: sayVersion(cephVersion), message }];
+  if (cephVersion === undefined) return [];
+  const version = sayVersion(cephVersion);
+  const byCause = Map.groupBy(faultsOf(cephVersion, architectures), (it) => it.cause ?? version);
+  return [...byCause].flatMap(([cause, faults]) => {
+    const [first] = faults;
+    if (first === undefined) return [];
+    const harms = faults.map((fault) => sayFault(fault, operator)).join(", and ");
+    const remedy = first.needsNewerRelease
+      ? `Ceph ${cephVersion.major} gets no fix, so upgrade to ${recommendedVersions[19]} or ${recommendedVersions[20]}`
+      : `update to ${versionWithout(first)} or later`;
+    const message = `the cluster runs Ceph ${version}, ${harms}; ${remedy}`;
+    return { field: "spec.cephVersion.image", cause, message };
+  });
 }
 
 const rgwFaultWords: Readonly<Record<RgwFault["type"], string>> = {

@@ -61,7 +61,7 @@ const pool = (spec: object): Sample => ({
 
 const samples: Readonly<Record<HazardCode, Sample>> = {
   OverrideUnreadable: { override: "[global]\nbdev_enable_discard\n" },
-  CephVersionFaulty: { start: { spec: image("20.2.0") } },
+  CephVersionFaulty: { start: { spec: image("20.2.3") } },
   UploadsRefused: {
     start: { spec: image("20.2.4") },
     object: [CephObjectStore, objectOf(CephObjectStore, "store", storeSpec(1))],
@@ -254,16 +254,16 @@ describe("the operator and the commands agree", () => {
     const { ask, accept } = await sceneOf("CephVersionFaulty");
 
     await accept("CephVersionFaulty=19.2.3");
-    const harm = expect.stringContaining("corrupts data");
+    const harm = expect.stringContaining("bypass of cephx");
     expect(await ask()).toMatchObject({
-      check: [{ acceptance: "CephVersionFaulty=20.2.0" }],
+      check: [{ acceptance: "CephVersionFaulty=CVE-2025-30156" }],
       files: [{ message: harm }],
       status: [{ summary: harm }],
       plan: [harm],
       operator: harm,
     });
 
-    await accept("CephVersionFaulty=20.2.0");
+    await accept("CephVersionFaulty=CVE-2025-30156");
     const accepted = await ask();
     expect(accepted).toMatchObject({ check: [], hidden: [], files: [], status: [], plan: [] });
     expect(accepted.operator).not.toEqual(harm);

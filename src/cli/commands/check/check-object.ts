@@ -100,7 +100,7 @@ export async function checkObject(
       ? [...unsupportedCeph(spec.at("cephVersion"), operator), ...misspelledOptions(spec)]
       : [];
   const found = await checkFields(meant, object, question);
-  const kept = keptMisspellings(meant.schema, object, "").filter(
+  const kept = keptUnknownFields(meant.schema, object, "", operator).filter(
     ({ field }) => !found.some((each) => each.field === field),
   );
   return [...found, ...ofCeph, ...kept];
@@ -238,6 +238,9 @@ function without(
   );
 }
 
+const unknownToRook = (field: string) =>
+  warning("UnknownField", "schema", field, `${field}: Unknown field: ${notInRook}`);
+
 /** For Rook, a field is an error only if it is evidently a known one with a wrong spelling. */
 function unknownField(field: string, { schema }: SimResource, operator: Operator): FieldFinding {
   const steps = field.split(/\.|(?=\[)/);
@@ -250,7 +253,7 @@ function unknownField(field: string, { schema }: SimResource, operator: Operator
   }, schema);
   const similar = similarName(key, Object.keys(parent?.properties ?? {}));
   if (operator === "rook" && similar === undefined && field.startsWith("spec."))
-    return warning("UnknownField", "schema", field, `${field}: Unknown field: ${notInRook}`);
+    return unknownToRook(field);
   return refused(
     field,
     `Unknown field: ${similar === undefined ? "check its spelling and its indentation" : `write ${similar}`}`,
@@ -258,29 +261,32 @@ function unknownField(field: string, { schema }: SimResource, operator: Operator
 }
 
 /**
- * Where a schema keeps unknown fields, as in `network`, Kubernetes accepts a misspelled one, and no
- * operator reads it.
+ * Where a schema keeps unknown fields, as in `network`, Kubernetes accepts them, and no operator
+ * reads them. Under Jackdaw, `effectFindings` has those that are no misspelling.
  */
-function keptMisspellings(
+function keptUnknownFields(
   schema: SimResource["schema"] | boolean,
   written: Written,
   path: string,
+  operator: Operator,
 ): FieldFinding[] {
   if (typeof schema !== "object") return [];
   if (!written.isMap)
     return written.items.flatMap((item, index) =>
-      keptMisspellings(schema.items, item, `${path}[${index}]`),
+      keptUnknownFields(schema.items, item, `${path}[${index}]`, operator),
     );
   return [...written.children].flatMap(([key, child]): FieldFinding[] => {
     const field = `${path}${path && "."}${key}`;
     const inner = schema.properties?.[key] ?? schema.additionalProperties;
-    if (inner !== undefined) return keptMisspellings(inner, child, field);
-    const similar = schema["x-kubernetes-preserve-unknown-fields"]
-      ? similarName(key, Object.keys(schema.properties ?? {}))
-      : undefined;
-    return similar === undefined
-      ? []
-      : [warning("NoEffect", "effect", field, `${field} has no effect; write ${similar}`)];
+    if (inner !== undefined) return keptUnknownFields(inner, child, field, operator);
+    const known = Object.keys(schema.properties ?? {});
+    if (!schema["x-kubernetes-preserve-unknown-fields"] || known.length === 0) return [];
+    const similar = similarName(key, known);
+    if (similar !== undefined)
+      return [warning("NoEffect", "effect", field, `${field} has no effect; write ${similar}`)];
+    // the directives of a patch begin with $
+    const isOfSpec = field.startsWith("spec.") && !key.startsWith("$") && !isUnknown(key);
+    return operator === "rook" && isOfSpec ? [unknownToRook(field)] : [];
   });
 }
 

@@ -180,9 +180,13 @@ ${indented(parameters, 2)}
     [
       "a store on Ceph 19.2.1",
       release("cephImage: { tag: v19.2.1 }"),
-      ["CopyLosesObject", "CephVersionFaulty"],
+      ["CopyLosesObject", "CephVersionFaulty", "CephVersionFaulty"],
     ],
-    ["a store on Ceph 19.2.2", release("cephImage: { tag: v19.2.2 }"), ["CephVersionFaulty"]],
+    [
+      "a store on Ceph 19.2.2",
+      release("cephImage: { tag: v19.2.2 }"),
+      ["CephVersionFaulty", "CephVersionFaulty"],
+    ],
     ["a store on Ceph 20.2.4", release("cephImage: { tag: v20.2.4 }"), ["UploadsRefused"]],
     [
       "a pattern as a device's name",
@@ -244,7 +248,7 @@ describe("under Rook", () => {
     [
       "cephImage with the chart 1.18",
       release("cephImage: { tag: v20.2.5 }", chart, "v1.18.2"),
-      ["CephVersionFaulty", "NoEffect"],
+      ["CephVersionFaulty", "CephVersionFaulty", "NoEffect"],
     ],
     ["cephVersion with the chart 1.18.3", release(inSpec, chart, "v1.18.3"), ["KeyRenderedTwice"]],
     [
@@ -256,6 +260,20 @@ describe("under Rook", () => {
       "the mgr's module rook with Ceph 20.2.2",
       cluster("mgr: { modules: [{ name: rook, enabled: true }] }", "v20.2.2"),
       ["CephVersionFaulty", "RookModuleCrashes"],
+    ],
+    [
+      "a field of network that is too high",
+      cluster("network: { encryption: {} }"),
+      ["UnknownField"],
+    ],
+    ["one that does not exist", cluster("network: { publicNetwork: a }"), ["UnknownField"]],
+    ["one that is misspelled", cluster("network: { provder: host }"), ["NoEffect"]],
+    ["one that is a variable", cluster('network: { "${KEY}": a }'), []],
+    ["an unknown field of external", cluster("external: { mons: [] }"), ["UnknownField"]],
+    [
+      "a claim's template, whose fields the schema does not list",
+      cluster("mon: { volumeClaimTemplate: { spec: { storageClassName: a } } }"),
+      [],
     ],
     ["a release candidate of Ceph 21", cluster("", "v21.1.0"), ["UnsupportedCeph"]],
     [
@@ -284,7 +302,7 @@ describe("the version of Rook's chart", () => {
   const module = "cephClusterSpec: { mgr: { modules: [{ name: rook, enabled: true }] } }";
 
   test.each<[string, string, string[]]>([
-    ["v1.19.6", "{}", ["CephVersionFaulty"]],
+    ["v1.19.6", "{}", ["CephVersionFaulty", "CephVersionFaulty"]],
     ["v1.19.6", "cephImage: { tag: v19.2.7 }", []],
     ["v1.19.7", "{}", ["CephVersionFaulty"]],
     ["1.20.2", module, ["CephVersionFaulty", "RookModuleCrashes"]],
@@ -292,7 +310,11 @@ describe("the version of Rook's chart", () => {
     ["v1.18.7", tentacle, ["UnsupportedCeph"]],
     ["v1.18.7", tentacle.replace("image", "allowUnsupported: true, image"), []],
     ["v1.18.8", tentacle, []],
-    ["v1.19.0", "cephImage: { tag: v18.2.7, allowUnsupported: true }", ["UnsupportedCeph"]],
+    [
+      "v1.19.0",
+      "cephImage: { tag: v18.2.7, allowUnsupported: true }",
+      ["UnsupportedCeph", "CephVersionFaulty"],
+    ],
     ["v1.19.0", "cephImage: { tag: v21.2.0 }", ["UnsupportedCeph"]],
   ])("%s decides about Ceph with the values %s", async (version, values, expected) => {
     expect(await codes(ofVersion(version, values))).toEqual(expected);
@@ -378,11 +400,30 @@ describe("a comment", () => {
     printed(release(`cephImage:\n  tag: ${tag} # jackdaw: accept ${word} until May`));
 
   test("with a cause accepts no other one, and is then named as stale", async () => {
-    const word = "CephVersionFaulty=19.2.3";
+    const word = "CephVersionFaulty=19.2.3,CephVersionFaulty=CVE-2025-30156";
     expect(await accepting(word, "v19.2.3")).toMatch(/^checked: .*\n0 errors, 0 warnings/);
     expect(await accepting(word, "v20.2.0")).toMatch(
       /warning: .*corrupts data.*=20.2.0]\nstale: a.yaml:7:\d+: CephVersionFaulty=19.2.3 .*\nchecked/,
     );
+  });
+
+  test.each([
+    ["19.2.3", "v19.2.3", "update to 19.2.7 or later"],
+    ["19.2.3", "v18.2.7", "Ceph 18 gets no fix, so upgrade to 19.2.7 or 20.2.5"],
+  ])("with the version %s does not accept the security holes of %s", async (cause, tag, remedy) => {
+    const text = await accepting(`CephVersionFaulty=${cause}`, tag);
+
+    expect(text).toContain(`${remedy} [CephVersionFaulty=CVE-2025-30156]`);
+    expect(text).toContain("0 errors, 1 warning");
+  });
+
+  test.each([
+    ["CephVersionFaulty=CVE-2025-30156", "v19.2.5"],
+    ["CephVersionFaulty=CVE-2025-30156", "v18.2.7"],
+    // the security holes are the only fault of that version, so the word has never meant another
+    ["CephVersionFaulty=19.2.5", "v19.2.5"],
+  ])("with %s accepts the security holes of %s", async (word, tag) => {
+    expect(await accepting(word, tag)).toMatch(/^checked: .*\n0 errors, 0 warnings/);
   });
 
   test("with a code alone accepts any cause, which the output names", async () => {

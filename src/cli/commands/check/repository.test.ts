@@ -358,8 +358,12 @@ describe("what hurts", () => {
     ["v17.2.5", ["the oldest supported version is 18.2"], []],
     ["v17", ["the oldest supported version is 18.2"], []],
     ["v18", [], []],
-    ["v18.2.6@sha256:12", ["critical regression"], ["critical regression"]],
-    ["v20.2.0-20251104", ["read affinity, so the operator keeps that off"], ["read affinity ("]],
+    ["v18.2.6@sha256:12", ["critical regression", "cephx"], ["critical regression", "cephx"]],
+    [
+      "v20.2.0-20251104",
+      ["read affinity, so the operator keeps that off", "cephx"],
+      ["read affinity (", "cephx"],
+    ],
     ["v20.2.5", [], []],
     ["v21.2.0", ["set cephVersion.allowUnsupported"], ["newer than the Ceph 20"]],
   ])("is told by the tag %s", async (tag, forJackdaw, forRook) => {

@@ -35,6 +35,9 @@ async function images(world: TestWorld): Promise<unknown[]> {
 const regression =
   "whose BlueStore has a critical regression (https://github.com/ceph/ceph/pull/61653)";
 
+const holesOf = (version: string) =>
+  `the cluster runs Ceph ${version}, which lacks urgent security fixes, such as that for a bypass of cephx (https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/); Ceph 18 gets no fix, so upgrade to 19.2.7 or 20.2.5`;
+
 describe("an official image with Python 3.6", () => {
   const refusal = `cephVersion.image ${imageOf("18.2.2")} contains Ceph 18.2.2, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
 
@@ -94,7 +97,7 @@ describe("a version that damages data", () => {
     await change(world, { allowUnsupported: false });
     const warned = {
       status: "True",
-      message: `Cluster created successfully; the cluster runs Ceph 18.2.6, ${regression}; update to 18.2.7 or later`,
+      message: `Cluster created successfully; the cluster runs Ceph 18.2.6, ${regression}; update to 18.2.7 or later; ${holesOf("18.2.6")}`,
     };
     expect(await world.condition("Ready")).toMatchObject(warned);
 
@@ -109,7 +112,7 @@ describe("a version that damages data", () => {
     await change(world, { image: imageOf("18.2.7") });
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: "Cluster created successfully",
+      message: `Cluster created successfully; ${holesOf("18.2.7")}`,
     });
     expect(await images(world)).toEqual([imageOf("18.2.7")]);
   });
@@ -118,14 +121,14 @@ describe("a version that damages data", () => {
 test.each([
   [
     "19.2.3",
-    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\), and .*cephx.*; update to 19\.2\.7 or later$/,
+    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update .*cephx.*; update to 19\.2\.7 or later$/,
   ],
   ["19.2.5", /bypass of cephx .*; update to 19\.2\.7 or later$/],
   ["20.2.3", /bypass of cephx .*; update to 20\.2\.5 or later$/],
   ["19.2.6", /^Cluster created successfully$/],
   [
     "20.2.0",
-    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\), and .*cephx.*; update to 20\.2\.5 or later$/,
+    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update .*cephx.*; update to 20\.2\.5 or later$/,
   ],
 ])("a cluster with Ceph %s is Ready, and names the known faults", async (version, message) => {
   expect(await (await start(version)).condition("Ready")).toMatchObject({

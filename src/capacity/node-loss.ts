@@ -44,7 +44,7 @@ export function poolsAtRiskWithout(maps: Maps, osds: ReadonlySet<number>): PoolD
 }
 
 /** The most copies or chunks of a PG in one place; 0 if the model cannot follow the rule. */
-function mostCopiesIn(
+export function mostCopiesIn(
   { spreads = [] }: Layout,
   placeOf: (disk: Disk) => string | undefined,
 ): number {

@@ -1,7 +1,7 @@
 import { nodeTrouble } from "../daemons/diagnosis/node-trouble.ts";
 import { isMonDeployment } from "../daemons/known-mons.ts";
 import { appOf } from "../daemons/labels.ts";
-import { labelled, named } from "../daemons/lookups.ts";
+import { labelled, named, withHostname } from "../daemons/lookups.ts";
 import { apps } from "../daemons/names.ts";
 import { boundTo, isReady } from "../daemons/pod/pods.ts";
 import { hostnameOf } from "../daemons/pod/schedulable-nodes.ts";
@@ -10,6 +10,8 @@ import type { Deployment, Node, Pod, Stored } from "../kube/index.ts";
 /** The hostnames of the daemons' nodes, by the daemons' ids. Undefined: it has no settled place. */
 export interface DaemonPlaces {
   readonly mons: ReadonlyMap<string, string | undefined>;
+  /** The labels of the mons' nodes, by the mons' ids. */
+  readonly monLabels: ReadonlyMap<string, Readonly<Record<string, string>> | undefined>;
   readonly osds: ReadonlyMap<number, string | undefined>;
   /** The nodes with OSDs, and the free ones over which portable OSDs could spread. */
   readonly storageNodes: number;
@@ -43,11 +45,17 @@ export function daemonPlaces({ deployments, pods, nodes }: DaemonObjects): Daemo
   const mons = new Map(
     deployments.filter(isMonDeployment).map((each) => [idOf(each), placeOf(each)]),
   );
+  const monLabels = new Map(
+    [...mons].map(([id, hostname]) => [
+      id,
+      withHostname(nodes, hostname ?? "")[0]?.metadata.labels,
+    ]),
+  );
 
   const hosts = new Set(ofOsds.map((each) => boundTo(each) ?? each.metadata.name));
   const untainted = nodes.filter(({ spec }) => !spec?.taints?.length).map(hostnameOf);
   const usable = new Set([...osds.values(), ...untainted].filter((name) => name !== undefined));
-  return { mons, osds, storageNodes: Math.min(hosts.size, usable.size) };
+  return { mons, monLabels, osds, storageNodes: Math.min(hosts.size, usable.size) };
 }
 
 const idOf = ({ metadata }: Deployment) => metadata.labels?.["ceph_daemon_id"] ?? "";

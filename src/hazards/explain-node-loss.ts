@@ -11,6 +11,8 @@ import { plural, sayObjects } from "../text.ts";
 /** `spec` is undefined if no object describes the pool. */
 type JudgedPool = FragilePool & { readonly spec: PoolSpec | undefined };
 
+type LaidOutPool = Pick<FragilePool, "pool" | "layout">;
+
 /** For a cluster with a single mon. */
 export const explainOnlyMon = (): string =>
   "the loss of the node with the only mon stops the cluster; set mon.count to 3";
@@ -23,6 +25,25 @@ export function explainCrowdedMons(
 ): string {
   const move = sayMonRequest(namespace, ids.at(-1) ?? "");
   return `the loss of ${node} stops the quorum, because it has the mons ${sayObjects(ids)}; set mon.allowMultiplePerNode to false, or move a mon: ${move}`;
+}
+
+/** For a rack or zone that has half of the mons or more. */
+export function explainMonsInOneDomain(
+  { type, name, label }: Readonly<Record<"type" | "name" | "label", string>>,
+  ids: readonly string[],
+): string {
+  return `the loss of ${type} ${name} stops the quorum, because it has the mons ${sayObjects(ids)}; set mon.failureDomainLabel to ${label} and list each ${type} in mon.zones, and the operator moves a mon`;
+}
+
+/** For hosts that are in no bucket of a type by which pools spread. */
+export function explainHostsOutside(
+  type: string,
+  label: string | undefined,
+  hosts: readonly string[],
+): string {
+  const which = `${plural(hosts.length, "host")} ${sayObjects(hosts.map(visible))}`;
+  const labelIt = label === undefined ? "" : `give each such node the label ${label}, and `;
+  return `pools that spread by ${type} cannot use the OSDs of ${which}, outside every ${type}; ${labelIt}move it in CRUSH with ceph osd crush move HOST ${type}=NAME`;
 }
 
 /** For options of a cluster on one node that have left the spec. */
@@ -65,9 +86,24 @@ const causes: Readonly<Record<FragilePool["cause"], string>> = {
 
 /** For pools with the same cause and remedy. Commands are those for the first. */
 export function explainFragilePools(first: JudgedPool, others: readonly JudgedPool[]): string {
-  const names = [first, ...others].map(({ pool }) => visible(pool.pool_name));
-  const pools = `${plural(names.length, "pool")} ${sayObjects(names, mostPools)}`;
-  return `the loss of one node can stop ${pools}, because ${causes[first.cause]}; ${sayRemedy(first)}`;
+  return `the loss of one node can stop ${sayPools([first, ...others])}, because ${causes[first.cause]}; ${sayRemedy(first)}`;
+}
+
+/** For pools without an object. Commands are those for the first. */
+export function explainPoolsInOneDomain(
+  type: string,
+  first: LaidOutPool,
+  others: readonly LaidOutPool[],
+): string {
+  const remedy =
+    sayHowToSpread({ ...first, spec: undefined }, type) ??
+    `choose a CRUSH rule that puts only one in each ${type}`;
+  return `the loss of one ${type} can stop ${sayPools([first, ...others])}, because the CRUSH rule allows several copies or chunks in one ${type}; ${remedy}`;
+}
+
+function sayPools(all: readonly LaidOutPool[]): string {
+  const names = all.map(({ pool }) => visible(pool.pool_name));
+  return `${plural(names.length, "pool")} ${sayObjects(names, mostPools)}`;
 }
 
 function sayRemedy(judged: JudgedPool): string {
@@ -77,7 +113,9 @@ function sayRemedy(judged: JudgedPool): string {
     case "minSize":
       return sayHowToSpareOne(judged);
     case "rule":
-      return sayHowToSpread(judged) ?? "choose a CRUSH rule that puts only one on each host";
+      return (
+        sayHowToSpread(judged, "host") ?? "choose a CRUSH rule that puts only one on each host"
+      );
     case "hosts":
       return "spread them by topologySpreadConstraints in the placement of their device set";
   }
@@ -96,7 +134,10 @@ function sayHowToSpareOne({ pool, spec }: JudgedPool): string {
 }
 
 /** Undefined if only a custom rule helps. */
-function sayHowToSpread({ pool, layout, spec }: JudgedPool): string | undefined {
+function sayHowToSpread(
+  { pool, layout, spec }: Omit<JudgedPool, "cause">,
+  type: string,
+): string | undefined {
   const { pool_name: name, size } = pool;
   if (spec !== undefined && hybridOf(spec) !== undefined)
     return "keep the two device classes of hybridStorage on different nodes";
@@ -105,13 +146,14 @@ function sayHowToSpread({ pool, layout, spec }: JudgedPool): string | undefined 
   if (isErasureCoded(pool))
     return spec && `set failureDomain to host${needs}, and run the commands in the object's status`;
   if (spec !== undefined) return `set enableCrushUpdates to true and failureDomain to host${needs}`;
-  if (name === poolOfMgrs) return `${sayHowToAddCopies(name)}, and with failureDomain host`;
+  if (name === poolOfMgrs) return `${sayHowToAddCopies(name)}, and with failureDomain ${type}`;
   const { root, deviceClass } = splitRoot(layout.roots[0] ?? "");
+  const rule = `${name}_${type}`;
   const createRule =
     deviceClass === undefined
-      ? command`ceph osd crush rule create-replicated ${name}_host ${root} host`
-      : command`ceph osd crush rule create-replicated ${name}_host ${root} host ${deviceClass}`;
-  return sayRun(createRule, command`ceph osd pool set ${name} crush_rule ${name}_host`);
+      ? command`ceph osd crush rule create-replicated ${rule} ${root} ${type}`
+      : command`ceph osd crush rule create-replicated ${rule} ${root} ${type} ${deviceClass}`;
+  return sayRun(createRule, command`ceph osd pool set ${name} crush_rule ${rule}`);
 }
 
 /** Undefined if a name does not fit into a command. */

@@ -5,7 +5,11 @@ import { keyOf, objectOf } from "../../test/support/store-objects.ts";
 import { createTestWorld } from "../../test/support/test-world.ts";
 import { CephBlockPool } from "../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster, type CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { chosenDomains } from "../capacity/domain-loss.ts";
+import { crushDump } from "../ceph/commands/crush.ts";
+import { osdDump } from "../ceph/commands/osd.ts";
 import { Deployment, Node, Pod } from "../kube/index.ts";
+import { disksAnnotation } from "../simkube/controllers/nodes.ts";
 import { newNode, runningNodeStatus, typedStore } from "../simkube/index.ts";
 import { daemonPlaces } from "./daemon-places.ts";
 import { nodeRules } from "./node-rules.ts";
@@ -45,6 +49,7 @@ function messagesOf({
     children: spec === undefined ? [] : [objectOf(CephBlockPool, "images", spec)],
     places: {
       mons: new Map(mons.split("").map((node, index) => [`m${index}`, node])),
+      monLabels: new Map(),
       osds: new Map(osds.split("").entries()),
       storageNodes: new Set(osds).size,
     },
@@ -92,7 +97,92 @@ test.each<[string, Scene]>([
   expect(messagesOf(scene)).toEqual([]);
 });
 
+describe("with a pool that spreads by zone", () => {
+  const byZone = { pool_name: "images", steps: stepsOf("default", "chooseleaf_firstn 0 zone") };
+
+  /** One letter for the zone of each host and of each mon; a dash stands for none. */
+  function causesOf({ hosts = "aabbcc", mons = "abc", others = [] as string[], pool = byZone }) {
+    const inZones = hosts
+      .split("")
+      .map((zone, index) => ({ host: `h${index}`, size: 1, ...(zone !== "-" && { zone }) }));
+    const pools = [pool, ...others.map((pool_name) => ({ pool_name }))];
+    const zones = mons.split("");
+    const cluster = objectOf(CephCluster, "rook-ceph", { mon: { count: zones.length } });
+    const found = nodeRules.DependsOnOneNode.find(cluster, {
+      operator: "jackdaw",
+      ...spaceFacts(inZones, pools),
+      children: ["images", "named"].map((name) => objectOf(CephBlockPool, name, copies(3))),
+      places: {
+        mons: new Map(zones.map((_zone, index) => [`m${index}`, `h${index}`])),
+        monLabels: new Map(
+          zones.map((zone, index) => [`m${index}`, { "topology.kubernetes.io/zone": zone }]),
+        ),
+        osds: new Map(inZones.map(({ host }, id) => [id, host])),
+        storageNodes: inZones.length,
+      },
+    });
+    return found.map(({ cause, message }) => `${cause}: ${message}`);
+  }
+
+  test.each([
+    [
+      "two of three mons in a zone",
+      { mons: "aab" },
+      /^mons\/zone: the loss of zone a .*mon\.zones/,
+    ],
+    ["a pool without an object", { others: ["own"] }, /^rule\/zone: .*own_zone default zone/],
+    ["a host in no zone", { hosts: "abc-" }, /^outside\/zone: .*host h3, .*kubernetes.io\/zone/],
+  ])("%s is a hazard", (_name, scene, text) => {
+    expect(causesOf(scene)).toEqual([expect.stringMatching(text)]);
+  });
+
+  test.each([
+    ["a mon in each zone", {}],
+    ["two zones", { hosts: "aaabbb-", mons: "aab", others: ["own"] }],
+    ["four mons, of which one of three zones must have two", { mons: "aabc" }],
+    ["a pool whose own spec asks for hosts", { others: ["named"] }],
+    ["one host in each zone", { hosts: "abc", others: ["own"] }],
+    [
+      "zones that no pool has chosen",
+      { mons: "aab", pool: { ...byZone, steps: stepsOf("default", "chooseleaf_firstn 0 host") } },
+    ],
+  ])("%s: no hazard", (_name, scene) => {
+    expect(causesOf(scene)).toEqual([]);
+  });
+});
+
 describe("in a running cluster", () => {
+  test("a pool by rack raises the hazard for the mons and .mgr, and its remedies end it", async () => {
+    const label = "topology.rook.io/rack";
+    const racks = { node1: "r1", node2: "r1", node3: "r2", node4: "r3" };
+    const world = await createTestWorld({ nodes: 4, devices: {}, spec: { mon: { count: 3 } } });
+    const { kube } = world;
+    for (const [name, rack] of Object.entries(racks))
+      await kube.mergePatch(
+        Node,
+        { name },
+        { metadata: { labels: { [label]: rack }, annotations: { [disksAnnotation]: "sdb" } } },
+      );
+    await patchSpec(world, { storage: { useAllNodes: true, useAllDevices: true } });
+    const byRack = { failureDomain: "rack", ...copies(3) };
+    await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", byRack));
+    await world.settle();
+    expect((await readiness(world)).split("; warning: ").slice(1)).toEqual([
+      expect.stringMatching(/^the loss of rack r1 stops the quorum.*=mons\/rack\]$/),
+      expect.stringMatching(/pool \.mgr, .*with failureDomain rack .*=rule\/rack\]$/),
+    ]);
+
+    const spec = { name: ".mgr", ...byRack } as const;
+    await kube.create(CephBlockPool, objectOf(CephBlockPool, "builtin-mgr", spec));
+    const zones = ["r1", "r2", "r3"].map((name) => ({ name }));
+    await patchSpec(world, { mon: { failureDomainLabel: label, zones } });
+    await world.settle();
+    expect(await readiness(world)).toMatch(/Cluster created successfully$/);
+    const ceph = world.ceph.admin();
+    const [rack] = chosenDomains({ crush: await crushDump(ceph), osdMap: await osdDump(ceph) });
+    expect(rack).toMatchObject({ type: "rack", fragile: [] });
+  });
+
   test("growth from one node raises the hazard, and its remedies end it", async () => {
     const global = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };
     const world = await createTestWorld({

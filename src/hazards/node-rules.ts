@@ -1,15 +1,21 @@
 import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
 import { withDefaults } from "../api/ceph-cluster/defaults.ts";
 import { type PoolSpec, sizeOf } from "../api/shared/pool-spec.ts";
+import { type ChosenDomain, chosenDomains } from "../capacity/domain-loss.ts";
+import type { Maps } from "../capacity/layout.ts";
 import { fragilePools } from "../capacity/node-loss.ts";
 import { poolOfMgrs } from "../ceph/commands/pool.ts";
+import { topologyTypes } from "../daemons/topology-types.ts";
 import { type KubeObject, namespaceOf } from "../kube/index.ts";
 import type { DaemonPlaces } from "./daemon-places.ts";
 import {
   explainCrowdedMons,
   explainFragilePools,
+  explainHostsOutside,
+  explainMonsInOneDomain,
   explainOneCopySettings,
   explainOnlyMon,
+  explainPoolsInOneDomain,
 } from "./explain-node-loss.ts";
 import { clusterSpecOf, type HazardFacts, type HazardFinding, type HazardRules } from "./hazard.ts";
 import { leftForOneCopy } from "./left-settings.ts";
@@ -23,7 +29,7 @@ export const nodeRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "Three or more nodes have OSDs, but the loss of a single node can stop a pool or the mons' quorum. Or Ceph still has options for one copy that have left the spec.",
+      "Three or more nodes have OSDs, but the loss of a single node can stop a pool or the mons' quorum. Or a pool spreads over three or more racks or zones, but the mons or a pool without an object do not, or a host is in none of them. Or Ceph still has options for one copy that have left the spec.",
     remedy:
       "Make the edit in the message; see [A cluster that depends on one node](../hazards.md#a-cluster-that-depends-on-one-node).",
     find: singlePointsOfFailure,
@@ -33,20 +39,36 @@ export const nodeRules = {
 /** With fewer nodes, no edit lets a cluster survive the loss of each. */
 export const hasNodesToSpare = ({ storageNodes }: DaemonPlaces): boolean => storageNodes >= 3;
 
+/** Whether the hazard depends on the objects that describe pools. */
+export const needsPoolSpecs = (maps: Maps, { osds }: DaemonPlaces): boolean =>
+  fragilePools(maps, osds).length > 0 ||
+  chosenDomains(maps).some(({ fragile }) => fragile.length > 0);
+
 function singlePointsOfFailure(cluster: KubeObject, facts: HazardFacts): HazardFinding[] {
-  const { places } = facts;
+  const { places, crush, osdMap } = facts;
   if (places === undefined || !hasNodesToSpare(places)) return [];
+  const domains = crush && osdMap ? chosenDomains({ crush, osdMap }) : [];
+  const ofNodes = quorumFindings(cluster, places);
   return [
-    ...quorumFindings(cluster, places),
+    ...ofNodes,
+    // a node with too many mons is in a domain with too many
+    ...(ofNodes.length > 0 ? [] : domains.flatMap((each) => monsInDomain(cluster, places, each))),
     ...poolFindings(facts, places),
+    ...domains.flatMap((each) => poolsInDomain(facts, each)),
+    ...domains.flatMap(hostFindings),
     ...optionFindings(clusterSpecOf(cluster), facts),
   ];
 }
 
-function quorumFindings(cluster: KubeObject, { mons }: DaemonPlaces): HazardFinding[] {
+/** How many mons the spec asks for, and how many vote together with the external ones. */
+function countMons(cluster: KubeObject): { readonly count: number; readonly voters: number } {
   const spec = clusterSpecOf(cluster);
   const { count } = withDefaults(spec).mon;
-  const voters = count + (spec.mon?.externalMonIDs?.length ?? 0);
+  return { count, voters: count + (spec.mon?.externalMonIDs?.length ?? 0) };
+}
+
+function quorumFindings(cluster: KubeObject, { mons }: DaemonPlaces): HazardFinding[] {
+  const { count, voters } = countMons(cluster);
   // another number of mons is a change under way, and EvenMonCount reports two
   if (mons.size !== count || count === 2) return [];
   if (count === 1 && voters < 3)
@@ -57,6 +79,46 @@ function quorumFindings(cluster: KubeObject, { mons }: DaemonPlaces): HazardFind
     const message = explainCrowdedMons(namespaceOf(cluster), node, ids);
     return { field: "spec.mon.allowMultiplePerNode", cause: "mons", message };
   });
+}
+
+/** Undefined for a type of bucket that users have made by hand. */
+const labelOf = (type: string) => topologyTypes.find(([each]) => each === type)?.[1];
+
+function monsInDomain(
+  cluster: KubeObject,
+  { mons, monLabels }: DaemonPlaces,
+  domain: ChosenDomain,
+): HazardFinding[] {
+  const { count, voters } = countMons(cluster);
+  const label = labelOf(domain.type);
+  const canSpread = Math.ceil(count / domain.names.length) * 2 < voters;
+  if (label === undefined || mons.size !== count || !canSpread) return [];
+  const byDomain = Map.groupBy([...mons.keys()].sort(), (id) => monLabels.get(id)?.[label]);
+  return [...byDomain].flatMap(([name, ids]) => {
+    if (name === undefined || ids.length * 2 < voters) return [];
+    const message = explainMonsInOneDomain({ type: domain.type, name, label }, ids);
+    return { field: "spec.mon.zones", cause: `mons/${domain.type}`, message };
+  });
+}
+
+/** A pool whose own spec asks for a smaller failure domain is as the user wants it. */
+function poolsInDomain({ children }: HazardFacts, domain: ChosenDomain): HazardFinding[] {
+  if (children === undefined) return [];
+  const unnamed = domain.fragile
+    .filter(({ pool }) => specOfPool(children, pool.pool_name) === undefined)
+    .sort((a, b) => a.pool.pool_name.localeCompare(b.pool.pool_name, "en"));
+  const groups = Map.groupBy(unnamed, ({ pool }) => pool.pool_name === poolOfMgrs);
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const message = explainPoolsInOneDomain(domain.type, first, others);
+    return { field: "spec.storage", cause: `rule/${domain.type}`, message };
+  });
+}
+
+function hostFindings({ type, hostsOutside }: ChosenDomain): HazardFinding[] {
+  if (hostsOutside.length === 0) return [];
+  const message = explainHostsOutside(type, labelOf(type), hostsOutside);
+  return [{ field: "spec.storage", cause: `outside/${type}`, message }];
 }
 
 /** One finding for the pools that have the same remedy. */

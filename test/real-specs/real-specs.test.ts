@@ -19,7 +19,7 @@ function reportedIn(world: TestWorld): string[] {
 
 /** The hazards in Ceph's maps and options of which the operator has warned at any time. */
 function hazardsIn(world: TestWorld): string[] {
-  const code = /\[((?:DependsOnOneNode|NetworkLeftInCeph)=\w+)\]$/;
+  const code = /\[((?:DependsOnOneNode|NetworkLeftInCeph)=[\w/]+)\]$/;
   const said = world.events().flatMap(({ message }) => code.exec(message)?.[1] ?? []);
   return [...new Set(said)].sort();
 }

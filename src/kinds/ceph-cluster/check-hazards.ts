@@ -1,7 +1,6 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { mayFillAnother } from "../../capacity/loss.ts";
-import { fragilePools } from "../../capacity/node-loss.ts";
 import { isWorthEstimating, observeSpace } from "../../capacity/observe.ts";
 import type { CephVersion } from "../../ceph/ceph-version.ts";
 import { crushDump } from "../../ceph/commands/crush.ts";
@@ -12,7 +11,7 @@ import { classesOf } from "../../csi/observe/drivers.ts";
 import { daemonPlaces } from "../../hazards/daemon-places.ts";
 import { acceptedBy, findHazards, type Hazard } from "../../hazards/find-hazards.ts";
 import type { HazardFacts } from "../../hazards/hazard.ts";
-import { hasNodesToSpare } from "../../hazards/node-rules.ts";
+import { hasNodesToSpare, needsPoolSpecs } from "../../hazards/node-rules.ts";
 import { spaceRules } from "../../hazards/space-rules.ts";
 import {
   architecturesOf,
@@ -67,7 +66,7 @@ export async function checkCephHazards(
   const isAccepted = acceptedBy(cluster).includes("DependsOnOneNode");
   const judgesPools = osdMap !== undefined && hasNodesToSpare(places) && !isAccepted;
   const crush = judgesPools ? await orUndefined(crushDump(act.ceph)) : undefined;
-  const hasFragile = crush && osdMap && fragilePools({ crush, osdMap }, places.osds).length > 0;
+  const hasFragile = crush && osdMap && needsPoolSpecs({ crush, osdMap }, places);
   const children = hasFragile ? await objectsWithPools(world, act) : undefined;
   const facts = {
     operator: "jackdaw",

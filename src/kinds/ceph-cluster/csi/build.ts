@@ -7,9 +7,9 @@ import { csiSecrets } from "../../../csi/configure/chosen-secret.ts";
 import { type MountOptions, mountOptionsOf } from "../../../csi/configure/mount-options.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
+import { topologyTypes } from "../../../daemons/topology-types.ts";
 import type { Secret } from "../../../kube/index.ts";
 import { base64 } from "../../../text.ts";
-import { topologyTypes } from "../storage/topology.ts";
 
 /** Node labels by which volumes find the nearest OSD, unless the spec names others. */
 const locationLabels: readonly string[] = [

@@ -4,6 +4,7 @@ import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-troubl
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../../daemons/names.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import { topologyTypes } from "../../../../daemons/topology-types.ts";
 import {
   createOnce,
   Deployment,
@@ -29,7 +30,6 @@ import {
   passphraseName,
 } from "../../storage/osd-claims.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import { topologyTypes } from "../../storage/topology.ts";
 import { askedOf, findingsOf, reuseOf } from "../devices/findings.ts";
 import { refusedAgainMs } from "../devices/next-look.ts";
 import {

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
+import { topologyTypes } from "../../../../daemons/topology-types.ts";
 import type { Node, Stored } from "../../../../kube/index.ts";
 import { crushName } from "../../storage/crush-name.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import { topologyTypes } from "../../storage/topology.ts";
 import { type Bucket, bucketName, nestedNames } from "./nested-names.ts";
 
 /** The root of every new CRUSH map, even if the OSDs use another root. */

@@ -36,6 +36,8 @@ export interface Loss {
    * - `pgs`: PGs are not settled, and it is unknown which OSDs have complete copies of them.
    */
   readonly why: "rule" | "pgs" | undefined;
+  /** Whether a pool keeps fewer failure domains than it has copies or chunks. */
+  readonly lacksPlace: boolean;
   /** Whether an OSD that takes copies ends so near to the limit that it may be on either side. */
   readonly isClose: boolean;
   /**
@@ -265,7 +267,7 @@ function estimate(model: Model, { asked, leaving, isFailure }: Question, watch: 
   const affected = [...new Set([...lostCopies.keys(), ...holding])];
   const left = model.copies.without(new Set([...failed].map(({ id }) => id)));
   const harmed = harmedPools(model, affected, lostCopies, left);
-  const always = { osds: asked.map(({ id }) => id), why: undefined, ...harmed };
+  const always = { osds: asked.map(({ id }) => id), why: undefined, lacksPlace, ...harmed };
   const unknown = { ...always, outcome: "unknown", isClose: false, fullest: undefined } as const;
   const isUnfollowed =
     [...lost].some((disk) => model.unfollowed.has(disk)) ||

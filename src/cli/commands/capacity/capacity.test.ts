@@ -85,6 +85,16 @@ test("--without takes OSDs and nodes together, and a node's name may have dots",
   );
 });
 
+test("--without says when the data has nowhere to go", () => {
+  const withHosts = (...names: string[]) => ({
+    ...world,
+    facts: spaceFacts(hostsOf(Object.fromEntries(names.map((name) => [name, [100]])), 0.1)),
+  });
+
+  expect(screenOf(withHosts("a", "b", "c"), "a")).toContain("The data has nowhere to go");
+  expect(screenOf(withHosts("a", "b", "c", "d"), "a")).not.toContain("nowhere to go");
+});
+
 test.each([
   ["osd.9", '--without names "osd.9", but Ceph has no such OSD'],
   ["3", "name an OSD such as osd.0, or one of node1, node2 and node3-lan"],

@@ -11,13 +11,13 @@ import type { Capacity, NamedLoss, PromisedGroup, PromisedPool } from "./decide.
 /** The whole screen, with a final newline. */
 export function formatCapacity(given: Capacity, screen: Screen): string {
   const capacity = printable(given);
-  const { groups, ratios, worstDisk, worstNode, without } = capacity;
+  const { groups, worstDisk, worstNode, without } = capacity;
   const losses = [
     { what: "the worst disk, ", loss: worstDisk },
     { what: "the worst node, ", loss: worstNode },
     { what: "", loss: without },
   ].flatMap(({ what, loss }) =>
-    loss ? formatLoss(`Without ${what}${sayLost(loss)}`, loss, ratios, screen) : [],
+    loss ? formatLoss(`Without ${what}${sayLost(loss)}`, loss, capacity, screen) : [],
   );
   const blocks = [
     ...explainUnsettled(capacity).map((text) => wrap(text, screen.width)),
@@ -160,12 +160,17 @@ function explainPromises(
   return [`${subject}, which would fit at best.`];
 }
 
+/** Users ask with `--without` before they remove hardware. */
+const nowhereToGo =
+  "The data has nowhere to go: too few failure domains remain for all copies. Add one before you remove this hardware for good.";
+
 function formatLoss(
   title: string,
   loss: NamedLoss,
-  ratios: Capacity["ratios"],
+  { ratios, without }: Capacity,
   screen: Screen,
 ): string {
+  const isAsked = without !== undefined;
   const { outcome, fullest } = loss;
   const lines = [wrap(screen.paint("bold", title), screen.width)];
   if (fullest !== undefined) {
@@ -179,6 +184,7 @@ function formatLoss(
     ...explainOutcome(loss, ratios),
     ...(loss.isClose ? [close] : []),
     ...explainHarm(loss),
+    ...(isAsked && outcome !== "unknown" && loss.lacksPlace ? [nowhereToGo] : []),
   ];
   return [...lines, ...sentences.map((text) => wrap(text, screen.width, "    "))].join("\n");
 }

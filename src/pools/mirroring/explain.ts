@@ -150,10 +150,12 @@ export function explainTrouble(
   trouble: MirroringTrouble,
 ): Record<"predicate" | "detail" | "help", string> {
   if (trouble.type === "late") {
-    const { count, names } = trouble;
+    const { count, names, oldestCopy } = trouble;
+    const images = `${names.map((name) => visible(name)).join(", ")}${count > names.length ? " and others" : ""}`;
+    const age = oldestCopy === undefined ? "" : `; the oldest copy is from ${oldestCopy}`;
     return {
       predicate: `is far behind its schedule for ${counted(count, "image")}`,
-      detail: `a failover would lose the latest writes to ${names.map((name) => visible(name)).join(", ")}${count > names.length ? " and others" : ""}`,
+      detail: `a failover would lose the latest writes to ${images}${age}`,
       help: "check that the other cluster runs and can be reached, and that the source takes the scheduled snapshots",
     };
   }

@@ -31,7 +31,7 @@ import {
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { explainMirroring, type MirroringFact, warnOfTrouble } from "./explain.ts";
-import { lateImages, mirrorStatusOf } from "./summary.ts";
+import { agesOf, mirrorStatusOf } from "./summary.ts";
 import { acceptsTrouble, isUnwell, mirroringTrouble } from "./trouble.ts";
 
 // What the mirroring of a pool and of a RADOS namespace have in common.
@@ -150,9 +150,9 @@ export async function scheduleAndReport(
     ? await (wanted ? ensureSchedules(ceph, place, wanted) : mirrorSchedules(ceph, place))
     : [];
   const copies = isOn && "replaying" in info.states ? await mirrorCopies(ceph, place) : [];
-  const late = lateImages(copies, world.now);
+  const ages = agesOf(copies, world.now);
   const found = isOn
-    ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules, late })
+    ? mirrorStatusOf(place, info, { reports: await poolReports(ceph, place.pool), schedules, ages })
     : undefined;
   const trouble = acceptsTrouble(world.object, world.cluster) ? undefined : mirroringTrouble(found);
   return {

@@ -7,6 +7,7 @@ import type {
   MirrorSchedule,
   PoolReport,
 } from "../../ceph/commands/rbd-mirror.ts";
+import type { CopyAges } from "./trouble.ts";
 
 const healths = ["OK", "WARNING", "ERROR"] as const;
 
@@ -29,6 +30,21 @@ export function lateImages(copies: readonly MirrorCopy[], now: number): string[]
   return [...new Set(late.map(({ image }) => image))].sort();
 }
 
+/** The fields for the status; none without a copy that can be judged. */
+export function agesOf(copies: readonly MirrorCopy[], now: number): CopyAges {
+  const scheduled = copies.filter(({ schedules }) => schedules.length > 0);
+  if (scheduled.length === 0) return {};
+  const checkedImages = new Set(scheduled.map(({ image }) => image)).size;
+  const late = new Set(lateImages(scheduled, now));
+  if (late.size === 0) return { checkedImages };
+  const oldest = scheduled
+    .filter(({ image }) => late.has(image))
+    .reduce((time, { takenAt }) => Math.min(time, takenAt), now);
+  const names = [...late].slice(0, mostNamed);
+  const oldestCopy = new Date(oldest).toISOString().replace(".000", "");
+  return { checkedImages, lateImages: { count: late.size, names, oldestCopy } };
+}
+
 /**
  * The status fields of a pool or RADOS namespace, with the health that `rbd mirror pool status`
  * shows. They contain no key.
@@ -39,11 +55,11 @@ export function mirrorStatusOf(
   {
     reports,
     schedules,
-    late = [],
+    ages,
   }: {
     readonly reports: readonly PoolReport[];
     readonly schedules: readonly MirrorSchedule[];
-    readonly late?: readonly string[];
+    readonly ages?: CopyAges;
   },
 ): MirrorStatus {
   const callouts = reports.flatMap((report) => Object.values(report.callouts ?? {}));
@@ -68,9 +84,7 @@ export function mirrorStatusOf(
         states,
       },
       ...(details === "" ? {} : { details }),
-      ...(late.length > 0 && {
-        lateImages: { count: late.length, names: late.slice(0, mostNamed) },
-      }),
+      ...ages,
     },
     mirroringInfo: { mode, site_name, peers: peers.map(({ access: _access, ...peer }) => peer) },
     snapshotScheduleStatus: { snapshotSchedules: items.length === 0 ? [] : [{ ...place, items }] },

@@ -7,20 +7,27 @@ import type { KubeObject } from "../../kube/index.ts";
 
 /** The part of a status that repeats what Ceph says of mirroring. */
 interface Reported {
-  readonly mirroringStatus?: {
+  readonly mirroringStatus?: CopyAges & {
     readonly summary?: Partial<Record<"health" | "daemon_health" | "image_health", string>> & {
       readonly states?: Readonly<Record<string, number>>;
     };
-    /** Rook does not write it. */
-    readonly lateImages?: LateImages;
   };
   readonly mirroringInfo?: { readonly peers?: readonly { readonly direction?: string }[] };
+}
+
+/** What the ages of the copies add to the health of mirroring. Rook does not write it. */
+export interface CopyAges {
+  /** How many images have a copy with a time, and a schedule by which to judge it. */
+  readonly checkedImages?: number;
+  readonly lateImages?: LateImages;
 }
 
 /** `names` are the first of them. */
 interface LateImages {
   readonly count: number;
   readonly names: readonly string[];
+  /** When the source took the oldest of their copies; absent in the status of earlier releases. */
+  readonly oldestCopy?: string;
 }
 
 /** What is wrong with the mirroring of a pool or RADOS namespace. `syncing` ends by itself. */
@@ -43,6 +50,18 @@ const passingStates: readonly string[] = ["syncing", "starting_replay", "stoppin
 /** Whether an object's status has a health of RBD mirroring. */
 export const reportsMirroring = (status: object = {}): boolean =>
   (status as Reported).mirroringStatus?.summary !== undefined;
+
+/** Whether the status has judged the age of the copy of each image that a daemon replays. */
+export function hasCheckedAges(status: object = {}): boolean {
+  const { summary, checkedImages = 0 } = (status as Reported).mirroringStatus ?? {};
+  return summary !== undefined && checkedImages >= (summary.states?.["replaying"] ?? 0);
+}
+
+/** Whether the status says that Ceph mirrors no image there. */
+export function mirrorsNoImage(status: object = {}): boolean {
+  const { summary } = (status as Reported).mirroringStatus ?? {};
+  return summary !== undefined && Object.values(summary.states ?? {}).every((count) => count === 0);
+}
 
 /** The worst trouble in an object's status; undefined if it reports none. */
 export function mirroringTrouble(status: object = {}): MirroringTrouble | undefined {

@@ -1,7 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { Registry } from "prom-client";
 import { peerSecret } from "../../../../../test/kinds/ceph-rbd-mirror/peers.ts";
-import { statusScene } from "../../../../../test/support/status-scene.ts";
+import { screen, statusScene } from "../../../../../test/support/status-scene.ts";
 import { keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
 import { CephBlockPool } from "../../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephFilesystem } from "../../../../api/ceph-filesystem/ceph-filesystem.ts";
@@ -18,13 +18,18 @@ interface Given {
   readonly ageHours?: number;
   readonly imageInterval?: string;
   readonly accepted?: string;
+  readonly hasJournal?: boolean;
+  readonly mirroring?: object;
 }
 
 async function mirroredPool(given: Given) {
   const { states = { replaying: 1 }, peers, ageHours = 0, imageInterval, accepted } = given;
   const { world, kube, look } = await statusScene();
   const taken = Math.floor(world.clock.now() / 1000) - ageHours * 3600;
-  const description = `replaying, {"local_snapshot_timestamp":${taken},"remote_snapshot_timestamp":${taken},"replay_state":"idle"}`;
+  const ofJournal = 'replaying, {"entries_behind_primary":9000000,"seconds_until_synced":857142}';
+  const description = given.hasJournal
+    ? ofJournal
+    : `replaying, {"local_snapshot_timestamp":${taken},"remote_snapshot_timestamp":${taken},"replay_state":"idle"}`;
   const json = JSON.stringify({ 2: { name: "images", leader: true, ...given.report } });
   const own = { name: "images/disk", schedule: [{ interval: imageInterval, start_time: null }] };
   const additions: Record<string, object> = {
@@ -45,6 +50,7 @@ async function mirroredPool(given: Given) {
         mode: "image",
         peers: { secretNames: peers ? [] : ["peer"] },
         snapshotSchedules: [{ interval: "1h" }],
+        ...given.mirroring,
       },
     },
   });
@@ -100,6 +106,33 @@ test.each<[string, Given, number]>([
     messages: expect.not.stringContaining("RBD mirroring"),
     gauge,
   });
+});
+
+test("the warning of an old copy has its age", async () => {
+  const status = await mirroredPool({ ageHours: 9 });
+
+  expect(screen(status)).toMatch(/far behind its schedule for 1\s+image, for 9.h/);
+  expect(status.messages).toMatch(/the oldest copy is from \d{4}-.*Z\)/);
+});
+
+test.each<[string, Given, boolean]>([
+  ["a journal", { hasJournal: true }, true],
+  ["no schedule in this site", { ageHours: 90 * 24, mirroring: { snapshotSchedules: [] } }, true],
+  ["a second image without a time", { states: { replaying: 2 } }, true],
+  ["a current copy", {}, false],
+])("whether the copies of a pool with %s are listed as not checked", async (_, given, isListed) => {
+  const { state, notChecked } = await mirroredPool(given);
+
+  expect(state).toBe("healthy");
+  expect(JSON.stringify(notChecked).includes("copies of CephBlockPool images")).toBe(isListed);
+});
+
+test("a mirrored pool without a mirrored image gets a note", async () => {
+  const { problems } = await mirroredPool({ states: {} });
+
+  expect(problems).toMatchObject([
+    { severity: "note", summary: expect.stringContaining("no image in it is mirrored") },
+  ]);
 });
 
 test("images on which the other site no longer reports point to that site", async () => {

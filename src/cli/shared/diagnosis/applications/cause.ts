@@ -40,6 +40,11 @@ export interface Cause
   readonly isPassing?: boolean;
 }
 
+/** The cause that an error names. One that passes says what it is once the error has lasted. */
+export type ErrorCause = Omit<Cause, "isPassing"> & {
+  readonly ifLasting?: Pick<Cause, "because" | "help">;
+};
+
 /** The finding of a rule about the node of a Pod, as the cause for which that Pod waits. */
 export function causeFrom({ code, summary, detail, help }: Finding): Cause {
   return { code, because: summary, help, ...(detail !== undefined && { detail }) };

@@ -5,10 +5,12 @@ import { csiGroup } from "../../../../ceph/commands/subvolume-groups.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { named } from "../../../../daemons/lookups.ts";
 import type { Observed } from "../observe.ts";
+import { patienceMs } from "../problem.ts";
 import {
   becauseOn,
   type Cause,
   describe,
+  type ErrorCause,
   nodeNameOf,
   parametersOf,
   readLog,
@@ -33,7 +35,7 @@ interface Row {
   readonly vague?: RegExp;
   /** Without it, the row is for all stages. */
   readonly stage?: Stage;
-  readonly cause: (seen: Observed, wait: Wait) => Cause;
+  readonly cause: (seen: Observed, wait: Wait) => ErrorCause;
 }
 
 /**
@@ -45,15 +47,30 @@ function mayRestart(seen: Observed, wait: Wait, when: string): Advice {
   return nodeNameOf(wait) === undefined ? step : advise(step.text);
 }
 
+const spareOwnership = Object.freeze(
+  advise(
+    "to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch",
+  ),
+);
+
 const ofClaims: readonly Row[] = [
   {
     pattern:
       /clone from snapshot is (already in progress|pending)|flatten in progress|desc = (pending|in progress)$/,
-    cause: () => ({
+    cause: (seen, wait) => ({
       code: "VolumeCloning",
       because: "Ceph is still copying its source",
       help: [],
-      isPassing: true,
+      ifLasting: {
+        because: "Ceph has not finished copying its source, and no event shows progress",
+        help: [
+          advise(
+            "a large source takes hours, and Ceph copies only a few at a time: see whether the pool still grows",
+            command`ceph df detail`,
+          ),
+          readLog(seen, wait.driver, undefined),
+        ],
+      },
     }),
   },
   {
@@ -318,16 +335,16 @@ const ofNodes: readonly Row[] = [
     }),
   },
   {
-    pattern: /^Setting volume ownership/,
-    cause: () => ({
+    pattern: /^(\(combined from similar events\): )?Setting volume ownership/,
+    cause: (_seen, wait) => ({
       code: "ChangingOwnership",
       because: "the kubelet gives each of its files to the Pod's fsGroup",
-      isPassing: true,
-      help: [
-        advise(
-          "to spare later starts this, set the Pod's securityContext.fsGroupChangePolicy to OnRootMismatch",
-        ),
-      ],
+      help: [spareOwnership],
+      ifLasting: {
+        because:
+          "the kubelet has not finished giving its files to the Pod's fsGroup, and no event shows progress",
+        help: [spareOwnership, describe(wait)],
+      },
     }),
   },
   {
@@ -456,12 +473,30 @@ export function rowFor(at: Stage, message: string): Row | undefined {
   );
 }
 
+/** The figures with which the kubelet and the driver of CephFS report their work. */
+const workDone = /processed \d+ files|percentage cloned=[\d.]+/;
+
+/**
+ * Whether a wait is still young, or its recent events count work up. Kubernetes combines events
+ * only if their texts differ.
+ */
+function mayGetOn({ now }: Observed, { since, object, failures }: Wait): boolean {
+  if (now - (since ?? Date.parse(object.metadata.creationTimestamp)) < patienceMs) return true;
+  const reports = failures.filter(
+    ({ message, at }) => now - at < patienceMs && workDone.test(message),
+  );
+  const figures = new Set(reports.map(({ message }) => workDone.exec(message)?.[0]));
+  return figures.size > 1 || reports.some(({ message }) => message.startsWith("(combined from"));
+}
+
 /** The cause that the newest error with a row names, with that error. */
 export function errorCause(seen: Observed, wait: Wait): Cause | undefined {
   for (const { message } of wait.failures) {
     const row = rowFor(wait.stage, message);
     if (row === undefined) continue;
-    const cause = { detail: message, ...row.cause(seen, wait) };
+    const { ifLasting, ...cause } = { detail: message, ...row.cause(seen, wait) };
+    if (ifLasting !== undefined)
+      return mayGetOn(seen, wait) ? { ...cause, isPassing: true } : { ...cause, ...ifLasting };
     if (!cause.isGuess || row.pattern?.test(message)) return cause;
     const hint = advise(`this error may mean that ${becauseOn(cause, nodeNameOf(wait))}`);
     return { ...cause, because: undefined, help: [hint, ...cause.help] };

@@ -114,6 +114,36 @@ describe("a Pod that cannot mount", () => {
     ]);
   });
 
+  const inUse = unmounted("rbd image images/csi-vol-1 is still being used");
+  const owned = (files: number) => `Setting volume ownership for /a, processed ${files} files.`;
+
+  test.each([
+    ["an image that no client has open", 5, "FailedMount", inUse, "progress"],
+    ["an image that no client has open", 540, "FailedMount", inUse, "fault"],
+    [
+      "a count of files that stands still",
+      540,
+      "VolumePermissionChangeInProgress",
+      owned(9),
+      "fault",
+    ],
+    [
+      "a count of files that rises",
+      540,
+      "VolumePermissionChangeInProgress",
+      `(combined from similar events): ${owned(9)}`,
+      "progress",
+    ],
+  ])("with %s for %d minutes has a limit", async (_name, minutes, reason, message, severity) => {
+    const { addPod, tell, answer, look } = await applicationScene();
+    await tell(await addPod("app-0", "db"), reason, message, { at: minutes * 60 - 30 });
+    answer("csi watcher ls", []);
+    const problem = (await look(minutes * 60)).problems.find(({ isOfTenant }) => isOfTenant);
+
+    expect(problem?.severity).toBe(severity);
+    expect(problem?.remedy.some(({ text }) => text.startsWith("wait"))).toBe(severity !== "fault");
+  });
+
   test("is on its way while the kubelet changes the owner of its files", async () => {
     const { addPod, tell, look } = await applicationScene();
     const folder = "/var/lib/kubelet/pods/1/volumes/kubernetes.io~csi/pvc-block/mount";

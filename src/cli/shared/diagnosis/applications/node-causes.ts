@@ -23,6 +23,7 @@ import {
   type Cause,
   causeFrom,
   describe,
+  type ErrorCause,
   nodeNameOf,
   readLog,
   secretIn,
@@ -297,7 +298,7 @@ function imagePathOf({ csi }: Observed, { volume }: Wait): string | undefined {
 }
 
 /** The driver has found another client of the image. */
-export function inUseCause(seen: Observed, wait: Wait): Cause {
+export function inUseCause(seen: Observed, wait: Wait): ErrorCause {
   const path = imagePathOf(seen, wait);
   const common = { code: "ImageInUse", link: "Client" } as const;
   const [own] = named(seen.nodes, nodeNameOf(wait));
@@ -307,7 +308,16 @@ export function inUseCause(seen: Observed, wait: Wait): Cause {
       ...common,
       because: "another client had its image open until just now",
       help: [],
-      isPassing: true,
+      ifLasting: {
+        because: "the driver finds its image in use, although Ceph lists no client of it now",
+        help: [
+          advise(
+            "if you have just ended that client, the next attempt succeeds within minutes; otherwise look several times for a client that comes and goes",
+            command`rbd status ${path}`,
+          ),
+          readLog(seen, wait.driver, nodeNameOf(wait)),
+        ],
+      },
     };
   // the driver itself has the image open while it checks
   const others = watchers?.filter((watcher) => own === undefined || !isOn(own, watcher)) ?? [];

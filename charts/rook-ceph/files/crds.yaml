@@ -2834,6 +2834,26 @@ spec:
                         type: object
                         additionalProperties:
                           type: integer
+                stoppedClients:
+                  type: array
+                  description: What stops the clients of an external cluster, the worst first.
+                  items:
+                    type: object
+                    required:
+                      - reason
+                      - message
+                    properties:
+                      reason:
+                        type: string
+                        description: Why they are stopped, such as PlacementGroupsInactive.
+                      message:
+                        type: string
+                        description: What they cannot do, and the remedy.
+                      pools:
+                        type: array
+                        description: The pools whose clients are stopped; absent for all pools.
+                        items:
+                          type: string
                 cephx:
                   type: object
                   description: cephx keys in use, by user.

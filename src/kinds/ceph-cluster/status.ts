@@ -7,7 +7,7 @@ import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { oldestImage } from "../../daemons/image/plan-versions.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { isOwnedBy, isSameJson } from "../../kube/index.ts";
-import type { DeletionState } from "../../reconcile/pass/pass-result.ts";
+import type { DeletionState, Harm } from "../../reconcile/pass/pass-result.ts";
 import { cut, type Verdict } from "../../reconcile/status/verdict.ts";
 import { apps } from "./pass/names.ts";
 import type { EventReason } from "./pass/reasons.ts";
@@ -60,6 +60,21 @@ export function statusFields(
             osd: { storeType: { bluestore: osds.wanted } },
           },
         }),
+  };
+}
+
+/** The commands do not ask an external Ceph, so its status has these harms as data, too. */
+export function stoppedClientsOf(
+  cluster: CephCluster,
+  harms: readonly Harm[] = [],
+): Pick<CephClusterStatus, "stoppedClients"> {
+  if (!isExternal(cluster) || harms.length === 0) return {};
+  return {
+    stoppedClients: harms.map(({ reason, message, pools }) => ({
+      reason,
+      message,
+      ...(pools && { pools: [...pools] }),
+    })),
   };
 }
 

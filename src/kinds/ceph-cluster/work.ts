@@ -34,7 +34,7 @@ import type { EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
 import { reconcileExternal } from "./reconcile-external.ts";
-import { statusFields } from "./status.ts";
+import { statusFields, stoppedClientsOf } from "./status.ts";
 import { stretchSpecLost } from "./stretch/explain.ts";
 import { hasLostStretchSpec } from "./stretch/step.ts";
 import { formerOf } from "./tenancy/former.ts";
@@ -74,7 +74,10 @@ export async function workOnCluster(
     latest: cluster,
     outcomes,
     harms,
-    status: statusFields({ ...findings, deviceClasses: classes.found }),
+    status: {
+      ...statusFields({ ...findings, deviceClasses: classes.found }),
+      ...stoppedClientsOf(cluster, harms),
+    },
     notes: [
       ...notes,
       ...(invalid === undefined

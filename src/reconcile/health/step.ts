@@ -101,7 +101,9 @@ function resultOf(
 ): Result {
   const harms = faults.flatMap((fault) => {
     const reason = reasons[fault.code];
-    return reason === undefined ? [] : [{ fault, reason, message: formatFault(fault, cluster) }];
+    if (reason === undefined) return [];
+    const message = formatFault(fault, cluster);
+    return [{ fault, reason, message, ...(!fault.isClusterWide && { pools: fault.pools }) }];
   });
   const parts = harms
     .filter(({ fault }) => endsReady(fault))

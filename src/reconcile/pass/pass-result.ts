@@ -14,6 +14,8 @@ export interface KindEvent<Own extends string = never> extends EventNote {
 export interface Harm {
   readonly reason: string;
   readonly message: string;
+  /** The pools whose clients it stops; absent if it stops those of all. */
+  readonly pools?: readonly string[];
 }
 
 /** Progress of an object's deletion. */

@@ -73,6 +73,19 @@ export const clusterStatus = z
       })
       .describe("Status that Ceph reports.")
       .optional(),
+    stoppedClients: z
+      .array(
+        z.object({
+          reason: z.string().describe("Why they are stopped, such as PlacementGroupsInactive."),
+          message: z.string().describe("What they cannot do, and the remedy."),
+          pools: z
+            .array(z.string())
+            .describe("The pools whose clients are stopped; absent for all pools.")
+            .optional(),
+        }),
+      )
+      .describe("What stops the clients of an external cluster, the worst first.")
+      .optional(),
     cephx: z
       .object({
         admin: keys("Keys of client.admin."),

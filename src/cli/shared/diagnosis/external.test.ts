@@ -6,11 +6,13 @@ import {
   cephfs,
   commandsOf,
   operatorDeployment,
+  rbd,
   remediesOf,
   screen,
 } from "../../../../test/support/status-scene.ts";
-import { bucketClass, keyOf } from "../../../../test/support/store-objects.ts";
+import { bucketClass, keyOf, objectOf } from "../../../../test/support/store-objects.ts";
 import { createSettledWorld } from "../../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import {
   ConfigMap,
@@ -18,6 +20,8 @@ import {
   Deployment,
   type Kind,
   Namespace,
+  PersistentVolume,
+  Pod,
   Secret,
   StorageClass,
 } from "../../../kube/index.ts";
@@ -100,4 +104,57 @@ test("it offers Ceph's commands for the provider, because there is no mon's Pod"
   expect(commandsOf(status)).toContain("ceph health detail");
   expect(remediesOf(status)).toContain("for details, on the provider");
   await expect(refuseExternal(kube, namespace)).rejects.toThrow("is external");
+});
+
+/** The provider's pool `images` needs all its copies, and these OSDs crash. */
+async function consumerWithout(osds: readonly string[], poolOfVolume: string) {
+  const scene = await consumer();
+  const { kube, sim, clock, passOnce } = scene;
+  const spec = { replicated: { size: 3 }, parameters: { min_size: "3" } };
+  await kube.create(CephBlockPool, objectOf(CephBlockPool, "images", spec));
+  await scene.settle();
+  const volumeAttributes = { clusterID: namespace, pool: poolOfVolume };
+  await kube.create(PersistentVolume, {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: "pvc-east" },
+    spec: {
+      csi: { driver: rbd, volumeHandle: "east", volumeAttributes },
+      claimRef: keyOf("shop/east"),
+      capacity: { storage: "1Gi" },
+      accessModes: ["ReadWriteOnce"],
+    },
+  });
+  const lost = new Set(osds);
+  const isLost = ({ metadata }: Pod) => lost.has(metadata.labels?.["ceph-osd-id"] ?? "");
+  sim.faults.onStart((pod) => (isLost(pod) ? { type: "crash", exitCode: 1 } : undefined));
+  for (const pod of await kube.list(Pod))
+    if (isLost(pod)) await kube.delete(Pod, keyOf(pod.metadata.name));
+  const after = async (minutes: number) => {
+    for (let left = minutes; left > 0; left -= 1) {
+      await clock.advance(60_000);
+      await passOnce();
+    }
+    return scene.look();
+  };
+  return { after, repair: () => lost.clear() };
+}
+
+test.each([
+  ["the pool with its volume", ["0"], "images", "outage", ["shop/east"]],
+  ["another pool", ["0"], "other", "fault", []],
+  ["all pools", ["0", "1"], "images", "outage", ["shop/east"]],
+])("it leads with the stopped clients of %s", async (_name, osds, pool, state, claims) => {
+  const { after, repair } = await consumerWithout(osds, pool);
+  const status = await after(4);
+
+  expect(status.state).toBe(state);
+  expect(status.problems[0]).toMatchObject({
+    summary: expect.stringMatching(/^Clients of pool.* cannot read or write/),
+    claims,
+  });
+  expect(screen(status).match(/Clients of/g)).toHaveLength(1);
+
+  repair();
+  expect(screen(await after(7))).not.toContain("Clients of");
 });

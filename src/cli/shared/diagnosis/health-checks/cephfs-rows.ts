@@ -165,6 +165,7 @@ export const cephfsRows: readonly Row[] = [
         command`kubectl delete pod ${pod}`,
       ),
     ],
+    quotes: ["MDS_TRIM"],
     follows: [...ofOsds, "slowMds", "osd", "mon"],
     explains: ["slowMds"],
   },

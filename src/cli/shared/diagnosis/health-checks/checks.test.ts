@@ -62,6 +62,24 @@ describe("the table of health checks", () => {
 });
 
 describe("a health check in the status", () => {
+  test.each([
+    ["volumes", true],
+    ["devicehealth", false],
+  ])("names CephFS only if it needs the module that has failed: %s", async (module, isNamed) => {
+    const status = await statusWith(["MGR_MODULE_ERROR", `Module '${module}' has failed: error`]);
+
+    expect(JSON.stringify(status.problems).includes("CephFS")).toBe(isNamed);
+  });
+
+  test("shows how far an MDS with slow requests is behind on trimming", async () => {
+    const { problems } = await statusWith(
+      ["MDS_SLOW_REQUEST", "1 MDSs report slow requests", "mds.myfs-a(mds.0): 9 slow requests"],
+      ["MDS_TRIM", "1 MDSs behind on trimming", "mds.myfs-a(mds.0): Behind on trimming (6378/128)"],
+    );
+
+    expect(problems[0]?.evidence).toContainEqual(expect.stringContaining("6378/128"));
+  });
+
   test("costs no question while there is none", async () => {
     const { world, look } = await statusScene();
     world.ceph.clearCommands();

@@ -157,10 +157,12 @@ export const monRows: readonly Row[] = [
   {
     codes: ["MGR_MODULE_ERROR"],
     severity: "fault",
-    meaning:
-      "a module of the mgr has stopped; data is safe, but CephFS needs `volumes` for its claims",
-    remedy: ({ isModuleAlwaysOn }) => [
-      advise("restart the modules, by a failover of the mgr", command`ceph mgr fail`),
+    meaning: "a module of the mgr has stopped, but data is safe",
+    remedy: ({ isModuleAlwaysOn, isModuleOfCephfs }) => [
+      advise(
+        `${isModuleOfCephfs ? "CephFS needs the module `volumes` for its claims, so " : ""}restart the modules, by a failover of the mgr`,
+        command`ceph mgr fail`,
+      ),
       advise(
         `if it fails again, correct what its error names, or ${isModuleAlwaysOn ? "look for it in the notes of newer Ceph releases: this module is always on" : disableModule}`,
       ),

@@ -43,7 +43,7 @@ import { rankOfCheck, rowOf } from "./table.ts";
 const outageSeconds = 300;
 
 /** The remedies of the table change a spec or a Pod, and neither has any effect there. */
-const helpIfExternal: Readonly<Advice> = advise(
+export const helpIfExternal: Readonly<Advice> = advise(
   "tell the administrator of the external Ceph cluster",
 );
 
@@ -108,10 +108,18 @@ function checkProblem(seen: Observed, around: Surroundings, check: Check): Probl
   const hanging = silentOsds(seen, around, check)
     .slice(0, mostShown)
     .map((osd) => `the disk of ${nameOf(osd)} may hang: unlike its peers, it shows no latency`);
+  const quoted = around.raised
+    .filter((other) => row?.quotes?.includes(other.code))
+    .flatMap((other) => formatLines(around, other.lines));
   const common = {
     code: quoteCode(code),
     summary: `Ceph reports ${code}: ${message}`,
-    evidence: [...hanging, ...formatLines(around, lines), ...formatPlaces(around, daemons)],
+    evidence: [
+      ...hanging,
+      ...formatLines(around, lines),
+      ...quoted,
+      ...formatPlaces(around, daemons),
+    ],
     isCheck: true,
     ...(containers.length > 0 && { involves: { containers } }),
     fallback: advise("for details", command`ceph health detail`),
@@ -238,6 +246,7 @@ export function namedBy(
     isFilesystemStopped: map !== undefined && (!map.flags_state.joinable || map.max_mds === 0),
     helpIfPreserved: helpIfPreserved(seen, around, check),
     isModuleAlwaysOn: alwaysOn.test(check.message),
+    isModuleOfCephfs: [check.message, ...lines].some((line) => line.startsWith("Module 'volumes'")),
     isRook: isRook(seen),
     cluster: seen.cluster?.metadata.name,
     source: seen.cluster && sourceOf(seen.cluster),

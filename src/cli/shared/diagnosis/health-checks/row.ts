@@ -39,6 +39,8 @@ export interface Named {
   readonly helpIfPreserved?: readonly Advice[] | undefined;
   /** Whether the check names a module of the mgr that Ceph does not let users disable. */
   readonly isModuleAlwaysOn?: boolean;
+  /** Whether it names the module `volumes`. */
+  readonly isModuleOfCephfs?: boolean;
   readonly pg?: string | undefined;
   readonly filesystem?: string | undefined;
   /** The node of the first client of CephFS. */
@@ -66,6 +68,8 @@ export interface Row {
   readonly meaning: string;
   /** Steps that do not apply are undefined. */
   readonly remedy: (named: Named) => readonly (Advice | undefined)[];
+  /** Other checks on whose figures the remedy depends. Their lines are among the details. */
+  readonly quotes?: readonly string[];
   /** Topics, as in a problem. A flag of the cluster is a topic too. */
   readonly explains?: readonly PlainTopic[];
   readonly follows?: readonly PlainTopic[];

@@ -5,20 +5,22 @@ import { type CephCluster, isExternal } from "../../../../api/ceph-cluster/ceph-
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { quoteCode } from "../../findings/catalog.ts";
 import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
-import { checkProblems, namedBy } from "../health-checks/problems.ts";
+import { checkProblems, helpIfExternal, namedBy } from "../health-checks/problems.ts";
 import { isUnready, type Observed, votingMons } from "../observe.ts";
 import { isChangingMons, isMonRestarting } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
-import { allClaims } from "./claims.ts";
+import { allClaims, claimsInPools } from "./claims.ts";
 import { unscaledProblems } from "./crush-misfits.ts";
 import { slowDiskProblems } from "./disks.ts";
 import { isMonFenced } from "./fences.ts";
 import { latestOsdBoot, lostInCeph, unlistedProblems } from "./missed-daemons.ts";
 import { helpFirstMons, helpRunningMons } from "./mons.ts";
+import { ofEffect } from "./objects.ts";
 import {
   copiesProblems,
   laggyProblems,
@@ -79,7 +81,9 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   const isSilentForOperator =
     !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
   if (ceph.type === "notAsked")
-    return isSilentForOperator && !(cluster && isExternal(cluster)) ? [noQuorum(seen)] : checks;
+    return isSilentForOperator && !(cluster && isExternal(cluster))
+      ? [noQuorum(seen)]
+      : [...(record === undefined ? [] : stoppedClientProblems(seen)), ...checks];
   // an election explains the silence, but not the inactive PGs that the operator has last seen
   const wereServing = !raised.some(({ code }) => code === "PG_AVAILABILITY");
   // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
@@ -117,6 +121,27 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     },
     ...checks,
   ];
+}
+
+/**
+ * The operator's verdicts on an external cluster, which explain its health checks. The provider's
+ * other pools are no outage for this consumer.
+ */
+function stoppedClientProblems(seen: Observed): Problem[] {
+  return (seen.cluster?.status?.stoppedClients ?? []).map(({ reason, message, pools }): Problem => {
+    const claims = pools === undefined ? allClaims(seen) : claimsInPools(seen, pools);
+    const [summary = message, ...remedies] = message.split("; ");
+    return {
+      severity: pools === undefined || claims.length > 0 ? "outage" : "fault",
+      code: quoteCode(reason),
+      summary,
+      detail: remedies.join("; "),
+      claims,
+      help: [helpIfExternal],
+      fallback: advise("for details", command`ceph health detail`),
+      explains: ofEffect[reason] ?? [],
+    };
+  });
 }
 
 /** A new cluster has no clients yet. */
@@ -167,7 +192,7 @@ function noQuorum(seen: Observed): Problem {
   };
   if (!hasRun(seen)) return { ...common, ...first, severity: isNew(seen) ? "progress" : "fault" };
   const recover = advise(
-    "if most mons are lost for good, see how to restore the quorum",
+    "if half of the mons or more are lost for good, see how to restore the quorum",
     command`jackdaw recover --dry-run`,
   );
   return {

@@ -29,7 +29,7 @@ import { remedyOf } from "./object-remedies.ts";
 import type { ObjectState } from "./object-states.ts";
 
 /** Reasons that are mere effects, and the topics that may cause them. */
-const ofEffect: Readonly<Record<string, readonly Topic[]>> = {
+export const ofEffect: Readonly<Record<string, readonly Topic[]>> = {
   ClientsPaused: ["paused"],
   PlacementGroupsInactive: ["inactive", "osd"],
   OSDsFull: ["osdsFull"],
@@ -246,9 +246,15 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   const ofHazards = hazardsOf(seen).map(
     ({ severity, inStatus }) => `${severity === "warning" ? warningMark : "; "}${inStatus}`,
   );
+  const ofOutages = (seen.cluster?.status?.stoppedClients ?? []).map(
+    ({ message }) => `; ${message}`,
+  );
   const told = states.flatMap((state) => {
     const { definition, object, isReady, message } = state;
-    const rest = ofHazards.reduce((text, said) => text.replace(said, ""), message);
+    const rest = [...ofHazards, ...ofOutages].reduce(
+      (text, said) => text.replace(said, ""),
+      message,
+    );
     const [verdict = "", ...warnings] = rest.split(warningMark);
     const done = `${definition.traits.done(object).message}; `;
     const remarks = isReady && verdict.startsWith(done) ? [verdict.slice(done.length)] : [];

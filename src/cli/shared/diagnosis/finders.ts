@@ -8,6 +8,7 @@ import { checkTopics } from "./health-checks/table.ts";
 import type { Observed } from "./observe.ts";
 import { isOperatorStarting } from "./planned-work.ts";
 import type { Problem } from "./problem.ts";
+import { awaitedImageProblems } from "./problems/awaited-images.ts";
 import { clusterProblems, gapProblems, oldHealthProblems } from "./problems/blind-spots.ts";
 import { cephProblems } from "./problems/ceph.ts";
 import { obstaclesOf } from "./problems/ceph-faults.ts";
@@ -252,6 +253,11 @@ export const finders: readonly Finder[] = [
       ...updateProblems(seen),
     ],
     explains: ["operator"],
+    follows: ["operator"],
+  },
+  {
+    name: "daemons that wait for their image",
+    find: ({ seen, states }) => awaitedImageProblems(seen, states),
     follows: ["operator"],
   },
   {

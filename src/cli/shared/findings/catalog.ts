@@ -49,8 +49,8 @@ export const catalog = {
     },
     UpdateUnfinished: {
       meaning:
-        "Rook has left daemons on another version of itself or of Ceph for 15 minutes. The details have the taints of their nodes, and Rook's reason.",
-      remedy: "Remove the obstacle, and restart the operator.",
+        "Rook has left daemons on another version of itself or of Ceph for 15 minutes. The details have the taints of their nodes, and Rook's reason. Under Jackdaw, daemons still wait for the image that the mons have; that is progress for 15 minutes.",
+      remedy: "Under Rook, remove the obstacle, and restart the operator. Under Jackdaw, wait.",
     },
     Recovering: {
       meaning: "`jackdaw recover` has begun a recovery, and has stopped daemons for it.",
@@ -114,7 +114,7 @@ export const catalog = {
     },
     MirroringUnwell: {
       meaning:
-        "Ceph reports that the mirroring of a pool or RADOS namespace is not well, or Jackdaw has found a copy that is far older than its schedule, or an image that neither cluster copies. While images only sync, this is a note.",
+        "Ceph reports that the mirroring of a pool or RADOS namespace is not well, or Jackdaw has found a copy that is far older than its schedule, or an image that neither cluster copies. While images only sync, or no image is mirrored, this is a note.",
       remedy:
         "Check the CephRBDMirror of the cluster that receives the images, and its connection to the source.",
     },

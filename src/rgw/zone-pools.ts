@@ -21,10 +21,10 @@ import { otherService } from "../pools/plan-settings.ts";
 import { clusterDefaultsOf, poolPassOf } from "../pools/pool-pass.ts";
 import { removePool } from "../pools/remove-pool.ts";
 import { isCountedEmpty } from "../pools/why-uncounted.ts";
+import { createdPools, isCreatedSince } from "../reconcile/deletion/creation-time.ts";
 import { type Dependents, objectDependents } from "../reconcile/deletion/dependents.ts";
 import { deletionOf, gate, nothing, type Proof } from "../reconcile/deletion/gate.ts";
 import { isForced } from "../reconcile/deletion/is-forced.ts";
-import { isCreatedSince } from "../reconcile/deletion/last-manager.ts";
 import { olderOf } from "../reconcile/older-of.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
@@ -253,6 +253,21 @@ function ownPoolsOf({ metadata: { name }, spec }: ZoneOwner): string[] {
     ? [...metadataPoolsOf(name), `${name}.rgw.dedup`]
     : [];
   return [...metadata, ...(givenPool(spec.dataPool) ? [dataPoolOf(name)] : [])];
+}
+
+/**
+ * The request of a store or zone that is being deleted. Ceph does not say when it created a zone,
+ * so the pools with its data speak for it.
+ */
+export async function deletionOfZone(ceph: Ceph, object: ZoneOwner): Promise<Proof> {
+  const { metadata, spec } = object;
+  const names = [
+    ...metadataPoolsOf(metadata.name),
+    dataPoolOf(metadata.name),
+    ...namedPools(spec.sharedPools ?? {}).all,
+  ];
+  const pools = (await poolDetails(ceph)).filter(({ pool_name }) => names.includes(pool_name));
+  return deletionOf(object, createdPools(pools));
 }
 
 /**

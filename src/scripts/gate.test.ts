@@ -314,6 +314,16 @@ withPython("the Job that wipes an OSD", () => {
       'volume = disk(); header = {"LABEL": "pvc_name=other"}',
       "kept",
     ],
+    [
+      "spares a claim whose OSD has a successor that has run",
+      'volume = disk(); header = {"LABEL": "pvc_name=claim"}; Cluster.osds = [osd(OTHER)]',
+      "kept notDestroyed",
+    ],
+    [
+      "wipes a claim whose OSD has a successor that has never run",
+      "volume = disk(0); Cluster.osds = [osd(OTHER, up_from=0)]",
+      "wiped deleted",
+    ],
     ["spares a claim with a signature", 'volume = disk(); run("mkswap", volume.path)', "kept"],
     [
       "spares a claim whose OSD has come back meanwhile",

@@ -18,7 +18,7 @@ from .luks import below, close, header_of, lock_node, mappings, opened
 from .lvm import Lvm, Volume, is_block, own_volumes
 from .lvm_osds import erase_volume, remove_group, remove_volume
 from .passphrases import Vault
-from .program import Cluster, GivesUp, answer, answering
+from .program import Cluster, GivesUp, Json, answer, answering
 
 NUMBER, UUID = WANTED["osd"], WANTED["uuid"]
 MARK = f"{RETIRED}{NUMBER}\n" if WANTED["retires"] else ""
@@ -34,10 +34,15 @@ def connection() -> Cluster:
     return Cluster()
 
 
+def may_use_devices(osd: Json) -> bool:
+    """Whether it is the OSD, or a later one with its id that has run: that has claims, a LUKS header and a passphrase of the same names."""
+    return bool(osd["uuid"] == UUID or ("claims" in WANTED and osd["osd"] == NUMBER and osd["up_from"] > 0))
+
+
 def is_destroyed() -> bool:
     """Raises GivesUp unless Ceph has had the OSD, and has given it up. Mons that have lost their store know no OSD either."""
     dump = connection().command("osd dump")
-    if any(osd["uuid"] == UUID and "destroyed" not in osd["state"] for osd in dump["osds"]):
+    if any(may_use_devices(osd) and "destroyed" not in osd["state"] for osd in dump["osds"]):
         raise GivesUp(coded("notDestroyed", osd=NUMBER))
     if NUMBER >= dump["max_osd"]:
         raise GivesUp(coded("neverKnown", osd=NUMBER))

@@ -2,6 +2,7 @@ import { CephCluster } from "../../src/api/ceph-cluster/ceph-cluster.ts";
 import { outOfService } from "../../src/csi/observe/out-of-service.ts";
 import { clusterKind } from "../../src/kinds/ceph-cluster/kind.ts";
 import { asStored, ConfigMap, Node, type StoredKube } from "../../src/kube/index.ts";
+import { isSelected } from "../../src/kube/objects/selection.ts";
 import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { OperatorDependencies } from "../../src/reconcile/dependencies.ts";
 import { typedStore } from "../../src/simkube/index.ts";
@@ -52,7 +53,9 @@ export async function deadNodeScene(name = "node4") {
     return asStored({
       ...kube,
       list: async (kind, selection) =>
-        kind.kind === Node.kind ? (nodes as never) : kube.list(kind, selection),
+        kind.kind === Node.kind
+          ? (nodes.filter((node) => isSelected(node, selection ?? {})) as never)
+          : kube.list(kind, selection),
       get: async (kind, wanted) =>
         wanted.name === recordKey.name ? (record as never) : kube.get(kind, wanted),
     });

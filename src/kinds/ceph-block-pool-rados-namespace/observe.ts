@@ -4,7 +4,7 @@ import {
 } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { poolDetails } from "../../ceph/commands/pool.ts";
+import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { type RbdPlace, rbdContents, rbdNamespaceState } from "../../ceph/commands/rbd.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import type { Dependents } from "../../reconcile/deletion/dependents.ts";
@@ -19,9 +19,9 @@ export type View =
   /** The pool cannot have namespaces for RBD. */
   | { readonly state: "unsuitable"; readonly why: NamespaceFact }
   /** No OSD can report the namespace; `words` is Ceph's error. */
-  | { readonly state: "unserved"; readonly words: string }
+  | { readonly state: "unserved"; readonly pool: PoolDetail; readonly words: string }
   /** `incomplete`: a client stopped while it created or removed the namespace. */
-  | { readonly state: "missing" | "incomplete" | "complete" };
+  | { readonly state: "missing" | "incomplete" | "complete"; readonly pool: PoolDetail };
 
 /**
  * Queries Ceph for the pool and the namespace. The default namespace of a pool is always complete.
@@ -35,10 +35,10 @@ export async function look({ object }: World, { ceph }: Act): Promise<View> {
   if (owner !== undefined) return { state: "unsuitable", why: { type: "poolOfAnother", owner } };
   try {
     const state = await rbdNamespaceState(ceph, place);
-    return { state: place.namespace === "" ? "complete" : state };
+    return { state: place.namespace === "" ? "complete" : state, pool };
   } catch (error) {
     if (!isCephError(error, "EAGAIN")) throw error;
-    return { state: "unserved", words: error.words };
+    return { state: "unserved", pool, words: error.words };
   }
 }
 

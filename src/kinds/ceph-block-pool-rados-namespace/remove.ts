@@ -11,6 +11,7 @@ import {
   removeRbdNamespace,
 } from "../../ceph/commands/rbd.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
+import { createdPools } from "../../reconcile/deletion/creation-time.ts";
 import {
   deletionOf,
   gate,
@@ -66,7 +67,8 @@ async function removeFromCeph(world: World, act: Act): Promise<Outcome> {
   try {
     const permit = await gate(act, {
       what: `delete RADOS namespace ${thingOf(object)}`,
-      request: deletionOf(object),
+      // Ceph does not say when it created a namespace, but none is older than its pool
+      request: deletionOf(object, createdPools([view.pool])),
       ownership: (await whyThePools(world, act)) ?? ownership,
       contents: () => imagesOf(act.ceph, place),
       isForced,

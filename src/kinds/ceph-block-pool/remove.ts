@@ -8,6 +8,7 @@ import { isErasureCoded } from "../../api/shared/pool-spec.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { otherService } from "../../pools/plan-settings.ts";
 import { removePool } from "../../pools/remove-pool.ts";
+import { createdPools, isCreatedSince } from "../../reconcile/deletion/creation-time.ts";
 import { dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import {
   deletionOf,
@@ -17,7 +18,7 @@ import {
   type Proof,
   type Refusal,
 } from "../../reconcile/deletion/gate.ts";
-import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
+import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
 import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { forgetPeers } from "./mirroring.ts";
@@ -47,7 +48,7 @@ export async function removeBlockPool(
     );
   const permit = await gate(act, {
     what: `delete pool ${name}`,
-    request: deletionOf(object),
+    request: deletionOf(object, createdPools(pool === undefined ? [] : [pool])),
     ownership: whyForeign(object, pool) ?? ownership,
     dependents: pool === undefined ? nothing : namespaces,
     contents: async () =>

@@ -16,6 +16,7 @@ import {
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { Permit } from "../../ceph/permit.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
+import { isCreatedSince } from "../../reconcile/deletion/creation-time.ts";
 import {
   deletionOf,
   gate,
@@ -23,7 +24,7 @@ import {
   type Proof,
   type Refusal,
 } from "../../reconcile/deletion/gate.ts";
-import { asLastManager, isCreatedSince } from "../../reconcile/deletion/last-manager.ts";
+import { asLastManager } from "../../reconcile/deletion/last-manager.ts";
 import {
   done,
   recheck,
@@ -59,9 +60,10 @@ export async function removeGroup(world: World, act: Act): Promise<Outcome> {
   // while the mgr answered, a user may have created another object, or withdrawn the force
   const { ownership, isForced } = view === undefined ? before : await readManagers();
   const group = view?.state === "served" ? view.group : undefined;
+  const created = group === undefined ? [] : [{ what: `group ${name}`, stamp: group.created_at }];
   const permit = await gate(act, {
     what: `delete ${name === csiGroup ? "the subvolumes of " : ""}subvolume group ${fullNameOf(object)}`,
-    request: deletionOf(object),
+    request: deletionOf(object, created),
     ownership: whyForeign(object, group) ?? ownership,
     contents: async () => {
       const names =

@@ -21,6 +21,7 @@ import { volumesOf } from "../../csi/observe/volumes.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import type { ChildReason } from "../../reconcile/child-kind.ts";
+import { type Created, createdPools } from "../../reconcile/deletion/creation-time.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import {
   deletionOf,
@@ -122,10 +123,16 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
 
 async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): Promise<Outcome> {
   const { object, name } = world;
+  const { created, metadata_pool, data_pools } = filesystem.mdsmap;
+  const pools = await poolDetails(act.ceph);
+  const used = pools.filter(({ pool, pool_id }) =>
+    [metadata_pool, ...data_pools].includes(pool_id ?? pool ?? -1),
+  );
+  const destroyed = [{ what: `file system ${name}`, stamp: created }, ...createdPools(used)];
   const permit = await gate(act, {
     what: `delete file system ${name}`,
-    request: requestOf(object),
-    ownership: ownsFilesystem(object, filesystem, await poolDetails(act.ceph)),
+    request: requestOf(object, destroyed),
+    ownership: ownsFilesystem(object, filesystem, pools),
     contents: async () => known(await contentsOf(world, act, filesystem)),
     isForced: isForced(object),
   });
@@ -169,9 +176,9 @@ async function removePools(
   const all = await poolDetails(ceph);
   const pools = poolsToRemove(object, all, await fsDump(ceph));
   const checked = former !== undefined && wasServed(former.mdsmap) ? former.mdsmap.data_pools : [];
-  const unchecked = all.filter(
-    ({ pool, pool_id, pool_name }) =>
-      pools.includes(pool_name) && !checked.includes(pool_id ?? pool ?? -1),
+  const existing = all.filter(({ pool_name }) => pools.includes(pool_name));
+  const unchecked = existing.filter(
+    ({ pool, pool_id }) => !checked.includes(pool_id ?? pool ?? -1),
   );
   // to add a data pool to a recovered file system, a user first removes its mark
   const withFiles = unchecked.filter(
@@ -183,7 +190,7 @@ async function removePools(
     request:
       object.spec.preservePoolsOnDelete === true
         ? { no: "preservePoolsOnDelete is set", wayOut: reuse }
-        : requestOf(object),
+        : requestOf(object, createdPools(existing)),
     ownership: { yes: "no other service or file system has them" },
     contents: async () => known(await filesIn({ ceph, status }, withFiles)),
     isForced: isForced(object),
@@ -225,11 +232,11 @@ async function unknown(world: World, act: Act, why: string): Promise<Outcome> {
 
 const reuse = "its data stays in Ceph";
 
-/** Whether the user wants the file system to go with its object. */
-function requestOf(object: CephFilesystem): Proof {
+/** Whether the user wants these parts of the file system to go with its object. */
+function requestOf(object: CephFilesystem, destroyed: readonly Created[]): Proof {
   return outlives(object)
     ? { no: "preserveFilesystemOnDelete is set, or the spec has no dataPools", wayOut: reuse }
-    : deletionOf(object);
+    : deletionOf(object, destroyed);
 }
 
 /**

@@ -63,6 +63,7 @@ import {
   waitForDependents,
 } from "../../rgw/zone-buckets.ts";
 import {
+  deletionOfZone,
   guestsOfPools,
   ownershipWithoutRoot,
   purgeSharedPools,
@@ -257,7 +258,7 @@ export async function removeStore(world: World, act: Act): Promise<StepOutcome<s
   const state: ZoneState = mayGo(title) ? await zoneStateOf(world, act) : { type: "noRoot" };
   const permit = await gate(act, {
     what: `delete the zone and the pools of store ${name}`,
-    request: title.request,
+    request: mayGo(title) ? await deletionOfZone(ceph, object) : title.request,
     ownership: (await ownershipInCeph(world, act, state)) ?? title.ownership,
     dependents: () => guestsOfPools(world, act),
     contents: async () => {

@@ -19,7 +19,6 @@ import type { Permit } from "../../ceph/permit.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, objectDependents } from "../../reconcile/deletion/dependents.ts";
 import {
-  deletionOf,
   gate,
   leaveOrWait,
   nothing,
@@ -46,6 +45,7 @@ import {
   waitForDependents,
 } from "../../rgw/zone-buckets.ts";
 import {
+  deletionOfZone,
   guestsOfPools,
   ownershipWithoutRoot,
   purgeSharedPools,
@@ -119,14 +119,14 @@ async function findZone(world: World, act: Act): Promise<Found> {
  * With preserved pools, only a zone that follows another one is deleted: the buckets of a master
  * zone can be opened only with it.
  */
-function requestOf(object: CephObjectZone, found: Found): Proof {
+async function requestOf({ ceph }: Act, object: CephObjectZone, found: Found): Promise<Proof> {
   const mayLeave = found.type === "there" && found.view.group.master_zone !== found.view.zone.id;
   return keepsData(object) && !mayLeave
     ? {
         no: "its spec preserves its data",
         wayOut: "new objects of the same names serve the data again",
       }
-    : deletionOf(object);
+    : deletionOfZone(ceph, object);
 }
 
 async function ownershipOf(
@@ -186,7 +186,7 @@ export async function removeZone(world: World, act: Act): Promise<Outcome | Refu
     return waiting("SiteMissing", explainStuck(found.cause, isKept));
   const permit = await gate(act, {
     what: `delete zone ${name} ${isKept ? "without" : "with"} its pools`,
-    request: requestOf(object, found),
+    request: await requestOf(act, object, found),
     ownership: await ownershipOf(world, act, found),
     dependents: isKept ? nothing : () => guestsOfPools(world, act),
     contents: isKept ? nothing : () => contentsOf(world, act, found),

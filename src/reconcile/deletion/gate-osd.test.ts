@@ -13,7 +13,7 @@ interface Facts {
 }
 
 async function verdict(
-  target: "id" | "remains",
+  target: "id" | "remains" | "claims",
   { entry, deployed = [], max_osd = 4, isSafe = true, isForced = false }: Facts,
 ): Promise<string> {
   const ceph = {
@@ -35,7 +35,7 @@ async function verdict(
 }
 
 describe("the gate for an OSD", () => {
-  test.each<[string, "id" | "remains", Facts, string]>([
+  test.each<[string, "id" | "remains" | "claims", Facts, string]>([
     ["allows the purge of one that is down and safe to destroy", "id", { entry: {} }, "permitted"],
     ["waits while Ceph needs its data", "id", { entry: {}, isSafe: false }, "ObjectHasDependents"],
     [
@@ -63,6 +63,25 @@ describe("the gate for an OSD", () => {
       { entry: { uuid: "another", up: 1 } },
       "permitted",
     ],
+    [
+      "spares the claims of one whose successor has run",
+      "claims",
+      { entry: { uuid: "another", up_from: 40 }, isForced: true },
+      "NotOwned",
+    ],
+    [
+      "frees the claims of one whose successor has never run",
+      "claims",
+      { entry: { uuid: "another", up_from: 0 } },
+      "permitted",
+    ],
+    [
+      "frees the claims of a destroyed one",
+      "claims",
+      { entry: { uuid: "0", up_from: 40, state: ["destroyed"] } },
+      "permitted",
+    ],
+    ["spares the claims of one that Ceph has", "claims", { entry: {} }, "ObjectHasDependents"],
     ["spares the devices of one that Ceph has", "remains", { entry: {} }, "ObjectHasDependents"],
     ["spares the devices of one that the maps never had", "remains", { max_osd: 3 }, "NotOwned"],
     [

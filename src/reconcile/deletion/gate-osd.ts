@@ -18,9 +18,17 @@ interface OsdEvidence
   readonly deployed?: readonly { readonly id: number }[];
   /**
    * `id`: the act names the OSD by its id, which must not have passed to another OSD. `remains`: it
-   * concerns devices or claims, which are free only after Ceph has given the OSD up.
+   * concerns devices, which are free only after Ceph has given the OSD up. `claims`: the same for
+   * volume claims, which the next OSD with the id uses under the same names.
    */
-  readonly target: "id" | "remains";
+  readonly target: "id" | "remains" | "claims";
+}
+
+/** Whether another OSD has run with this one's id, and so may have data on its claims. */
+export function hasSuccessorRun({ id, uuid }: OsdEvidence["osd"], { osds }: OsdMap): boolean {
+  return withOsdId(osds, id).some(
+    (each) => each.uuid !== uuid && !each.state.includes("destroyed") && each.up_from > 0,
+  );
 }
 
 const withData = "OSDs whose data Ceph still needs";
@@ -41,13 +49,15 @@ export function gateOsd(
   const own = holder?.uuid === osd.uuid ? holder : undefined;
   const lost =
     own === undefined ? [osd, ...deployed].find(({ id }) => !hasHadOsd(dump, id)) : undefined;
+  const isOfAnother =
+    target === "id" ? holder !== own : target === "claims" && hasSuccessorRun(osd, dump);
   const ownership: Proof =
     lost !== undefined
       ? {
           no: `Ceph's maps have never had osd.${lost.id}`,
           wayOut: "keep its devices, and restore the mons' store",
         }
-      : target === "id" && holder !== own
+      : isOfAnother
         ? {
             no: `the id ${osd.id} belongs to another OSD now`,
             wayOut: "repeat the request only if you mean that one",
@@ -59,9 +69,7 @@ export function gateOsd(
     ownership,
     dependents: async () => [
       ...(own?.up === 1 ? itself("OSDs that are up") : []),
-      ...(own !== undefined && target === "remains"
-        ? itself("OSDs that Ceph has not destroyed")
-        : []),
+      ...(own !== undefined && target !== "id" ? itself("OSDs that Ceph has not destroyed") : []),
       ...((await evidence.dependents?.()) ?? []),
     ],
     contents: async () =>

@@ -3,6 +3,7 @@ import { type Permit, permitted } from "../../ceph/permit.ts";
 import type { KubeObject } from "../../kube/index.ts";
 import { done, recheck } from "../pass/outcome.ts";
 import type { Act } from "../pass/pass.ts";
+import { type Created, isNewerThanDeletion } from "./creation-time.ts";
 import { type Dependents, sayAllDependents } from "./dependents.ts";
 
 /**
@@ -115,12 +116,19 @@ export async function gate(
 
 /**
  * The request of an object that is being deleted. The pass's guard confirms it with the API server
- * before the first change.
+ * before the first change. It holds only if each of `destroyed` existed at the deletion.
  */
-export function deletionOf({ kind, metadata }: KubeObject): Proof {
-  return metadata.deletionTimestamp === undefined
-    ? { no: `its ${kind} is not being deleted`, wayOut: "delete that first" }
-    : { yes: `its ${kind} is being deleted` };
+export function deletionOf(object: KubeObject, destroyed: readonly Created[] = []): Proof {
+  const { kind, metadata } = object;
+  if (metadata.deletionTimestamp === undefined)
+    return { no: `its ${kind} is not being deleted`, wayOut: "delete that first" };
+  const newer = destroyed.find(({ stamp }) => isNewerThanDeletion(object, stamp));
+  return newer === undefined
+    ? { yes: `its ${kind} is being deleted` }
+    : {
+        no: `${newer.what} is newer than the deletion of the ${kind} at ${metadata.deletionTimestamp}`,
+        wayOut: `to use it or to delete it, create the ${kind} again`,
+      };
 }
 
 /** For an act that loses nothing which anybody could still need. */

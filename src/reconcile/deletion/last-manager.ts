@@ -31,15 +31,3 @@ export async function asLastManager<T extends KubeObject>(
     isForced: [object, ...others].every(isForced),
   };
 }
-
-/** Tolerated clock difference between Ceph and Kubernetes in milliseconds. */
-const clocksDifferMs = 60_000;
-
-/**
- * Whether something that Ceph created at `stamp`, in UTC, is not older than the object. False if
- * either time is unknown.
- */
-export function isCreatedSince({ metadata }: KubeObject, stamp: string): boolean {
-  const created = Date.parse(`${stamp.replace(" ", "T").replace(/(\+0000|Z)$/, "")}Z`);
-  return created >= Date.parse(metadata.creationTimestamp ?? "") - clocksDifferMs;
-}

@@ -8,6 +8,7 @@ interface Wanted {
   readonly osd: number;
   readonly uuid: string;
   readonly retires: boolean;
+  readonly claims?: object;
 }
 
 /** Simulates wipe_osd.py. */
@@ -16,9 +17,11 @@ export function wipeOsd(
   surroundings: ClaimSurroundings,
   clusterOf: (fsid: string) => SimState | undefined,
 ): { readonly exitCode: number; readonly message: string } {
-  const { fsid, osd, uuid, retires } = JSON.parse(request) as Wanted;
+  const { fsid, osd, uuid, retires, claims } = JSON.parse(request) as Wanted;
   const { disks } = surroundings;
-  if (clusterOf(fsid)?.osds.get(osd)?.uuid === uuid)
+  const holder = clusterOf(fsid)?.osds.get(osd);
+  const hasHolderRun = holder !== undefined && !holder.isDestroyed && holder.upFrom > 0;
+  if (holder?.uuid === uuid || (claims !== undefined && hasHolderRun))
     return { exitCode: 1, message: `notDestroyed osd=${osd}` };
   const volumes = volumesOf(pod, surroundings);
   const wiped = [...volumes.keys()];

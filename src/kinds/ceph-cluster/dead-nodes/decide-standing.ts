@@ -21,10 +21,20 @@ const ofDriversMs = 94_670_856_000;
  * without an answer may still arrive.
  */
 const quietMs = 60_000;
+/**
+ * A kubelet reports its Node every 5 minutes, and the mons forget the sessions of a silent client
+ * within the same time.
+ */
+const reportLastsMs = 360_000;
 
 export type FencePlan =
   /** The machine has not booted since. */
   | { readonly type: "enforce" }
+  /**
+   * The same by an old report of the Node, while Ceph has none of the entries. A restore of etcd
+   * shows that for a machine that has booted since.
+   */
+  | { readonly type: "enforceIfSilent" }
   | { readonly type: "lift"; readonly entries: readonly Blocked[] }
   /**
    * Only a person can lift it, because the setting is `off`, or because no Node speaks for the
@@ -55,13 +65,17 @@ export function planFence(fence: Fence, { isOn, node, osdMap, now }: Standing): 
   const isLeft = entries.length > 0 || hasOwnTaint(node);
   if (why !== undefined && isLeft)
     return { type: "report", why, addresses: entries.map(({ address }) => address) };
-  const hasBegun =
-    isLeft ||
-    fence.isInForce === true ||
-    unblocked(fence.addresses, osdMap).length < fence.addresses.length;
-  if (isOn && machine === "same" && hasBegun) return { type: "enforce" };
-  if (entries.length > 0) return { type: "lift", entries };
+  const isBlocked = unblocked(fence.addresses, osdMap).length < fence.addresses.length;
+  const hasBegun = isLeft || fence.isInForce === true || isBlocked;
   const ready = node?.status?.conditions?.find(({ type }) => type === "Ready");
+  const reportedAt = Math.max(
+    timeOf(ready?.lastHeartbeatTime) ?? 0,
+    timeOf(ready?.lastTransitionTime) ?? 0,
+  );
+  const isReportFresh = now - reportedAt < reportLastsMs;
+  if (isOn && machine === "same" && hasBegun)
+    return { type: isBlocked || isReportFresh ? "enforce" : "enforceIfSilent" };
+  if (entries.length > 0) return { type: "lift", entries };
   const returned =
     node !== undefined && silentSince(node) === undefined
       ? timeOf(ready?.lastTransitionTime)

@@ -154,6 +154,10 @@ export function explainFenced(
     : `node ${node} is fenced until it has booted anew: ${refuses}`;
 }
 
+/** A recorded fence that Ceph lacks, while only Ceph has news of its node. */
+export const explainHeard = ({ node, since }: Fence): string =>
+  `node ${node} was fenced at ${since}, but Ceph accepts and hears it again, and its kubelet has not reported since; the operator waits for that report; reboot the node unless it has booted since then`;
+
 export const explainLiftWaits = ({ node }: Fence): string =>
   `node ${node} has booted anew, and stays fenced until Ceph answers`;
 

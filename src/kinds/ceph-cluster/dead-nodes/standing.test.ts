@@ -57,15 +57,57 @@ describe("a fence", () => {
   });
 
   test("is set again if someone removes its entries and its taint before the reboot", async () => {
-    const { world, pass, power, state, admin } = await fencedScene("cut-off");
+    const { world, store, pass, power, state, admin } = await fencedScene("cut-off");
     await power("on");
     await world.clock.advance(hour);
     await unblock(admin, "192.0.2.4");
     await world.kube.mergePatch(Node, { name: "node4" }, { spec: { taints: null } });
+    // the simulated kubelets send no heartbeats
+    const node = store.get(Node, { name: "node4" });
+    const lastHeartbeatTime = new Date(world.clock.now() - 4 * minute).toISOString();
+    const conditions = node?.status?.conditions?.map((each) => ({ ...each, lastHeartbeatTime }));
+    await world.kube.mergePatch(
+      Node,
+      { name: "node4" },
+      { status: { conditions } },
+      { subresource: "status" },
+    );
 
     await pass();
 
     expect(state()).toEqual(fenced);
+  });
+
+  test("is set again long after its node fell silent, if Ceph does not hear the node", async () => {
+    const { world, pass, state, admin } = await fencedScene();
+    await world.clock.advance(hour);
+    await unblock(admin, "192.0.2.4");
+
+    await pass();
+
+    expect(state()).toEqual(fenced);
+  });
+
+  test.each([
+    ["a client", "node4"],
+    ["a daemon", "node3"],
+  ])("does not return with a restore of etcd while Ceph hears %s of the node", async (_, name) => {
+    const { world, store, pass, passWith, power, state, frozenCache } = await fencedScene(
+      "off",
+      name,
+    );
+    const snapshot = await frozenCache();
+    await power("on");
+    await pass();
+    if (name === "node4") runApplication(world.sim, store, { name: "other", node: name });
+    await world.clock.advance(hour);
+    await pass();
+    expect(state()).toEqual(free);
+
+    const said = await passWith({ kube: snapshot, live: snapshot });
+
+    expect(state()).toEqual(free);
+    expect(said).toContain("its kubelet has not reported since");
   });
 
   test("stands beside the entry of a person, and leaves that entry when it ends", async () => {

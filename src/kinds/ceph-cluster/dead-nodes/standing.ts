@@ -1,8 +1,9 @@
 // The fences that exist: completing, keeping and lifting them.
 
 import { block, unblock } from "../../../ceph/commands/blocklist.ts";
+import { clientSessions } from "../../../ceph/commands/mon.ts";
 import { type OsdMap, osdDump } from "../../../ceph/commands/osd.ts";
-import type { Blocked } from "../../../csi/observe/client-addresses.ts";
+import { type Blocked, inNetworks } from "../../../csi/observe/client-addresses.ts";
 import {
   hasOwnTaint,
   isOutOfService,
@@ -19,8 +20,10 @@ import type { World } from "../pass/world.ts";
 import { addressesIn } from "./addresses.ts";
 import { planFence } from "./decide-standing.ts";
 import { fenceEnd, planEntries } from "./entries.ts";
+import { daemonsUp } from "./evidence.ts";
 import {
   explainFenced,
+  explainHeard,
   explainIncomplete,
   explainLeftover,
   explainLifted,
@@ -69,9 +72,11 @@ export async function tendFence(world: World, act: Act, name: string): Promise<T
   const otherUser = addressesIn(world).otherUser(name, fence.addresses);
   switch (plan.type) {
     case "enforce":
-      return node === undefined || osdMap === undefined
-        ? { outcome: done }
-        : enforce(world, act, { fence, node, osdMap });
+    case "enforceIfSilent":
+      if (node === undefined || osdMap === undefined) return { outcome: done };
+      if (plan.type === "enforceIfSilent" && (await isHeard(world, act, { fence, node, osdMap })))
+        return { outcome: doneFor(recheck.repair), found: true, warnings: [explainHeard(fence)] };
+      return enforce(world, act, { fence, node, osdMap });
     case "lift":
       return lift(act, fence, plan.entries);
     case "report": {
@@ -97,6 +102,15 @@ interface Fencing {
   /** From the API server, with the boot id of the fence. */
   readonly node: Stored<Node>;
   readonly osdMap: OsdMap;
+}
+
+/** Whether Ceph hears a daemon of the node, or a client at an address of its fence. */
+async function isHeard(world: World, act: Act, { fence, node, osdMap }: Fencing): Promise<boolean> {
+  const quorum = world.ceph?.status.quorum_names ?? [];
+  if (daemonsUp({ node, pods: world.pods }, { osdMap, quorum }).length > 0) return true;
+  const isFenced = inNetworks(fence.addresses);
+  const sessions = await clientSessions(act.ceph, quorum);
+  return sessions.some(({ address }) => isFenced(address.replace(/^\[|\]$/g, "")));
 }
 
 /**

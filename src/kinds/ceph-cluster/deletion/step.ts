@@ -1,5 +1,6 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../../api/if-installed.ts";
+import { poolDetails, poolOfMgrs } from "../../../ceph/commands/pool.ts";
 import { volumesOf } from "../../../csi/observe/volumes.ts";
 import {
   ConfigMap,
@@ -12,6 +13,7 @@ import {
   Secret,
 } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
+import { isNewerThanDeletion } from "../../../reconcile/deletion/creation-time.ts";
 import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
 import { finalizerOf } from "../../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
@@ -45,10 +47,12 @@ export async function askToDelete(
     });
   // once the clean-up has started, there is no way back
   const hasBegun = jobs.length > 0;
-  const objects = async () =>
-    (
+  const objects = async () => [
+    ...(
       await Promise.all(dependentKinds.map((kind) => dependentObjects(live, kind, namespace)))
-    ).flat();
+    ).flat(),
+    ...(await newerPools(world, act)),
+  ];
   try {
     const answer = await gate(act, {
       what: `delete the cluster's identity${destroysData(world) ? " and all its data" : ""}`,
@@ -91,6 +95,21 @@ const whoIs = ({ context }: World) => ({ namespace: context.namespace, name: con
 /** The nodes have no data of an external cluster, and its folder may be that of another. */
 const destroysData = ({ context, cluster }: World) =>
   context.spec.cleanupPolicy.confirmed && !isExternal(cluster);
+
+/**
+ * The pools that a clean-up would destroy, although they did not exist when the user deleted the
+ * cluster. Users also clean up clusters that are broken, so it does not wait for an answer of Ceph.
+ */
+async function newerPools(world: World, { ceph }: Act): Promise<Dependents[]> {
+  if (!destroysData(world) || world.ceph === undefined) return [];
+  const newer = (await poolDetails(ceph))
+    .filter(({ create_time }) => isNewerThanDeletion(world.cluster, create_time))
+    .map(({ pool_name }) => pool_name)
+    // the mgr creates its pool whenever it first can
+    .filter((name) => name !== poolOfMgrs);
+  const what = "pools in Ceph that are newer than this deletion";
+  return newer.length === 0 ? [] : [{ what, count: newer.length, names: newer }];
+}
 
 async function volumesIn({ context }: World, { live }: Act): Promise<Dependents[]> {
   const found = await volumesOf(live, context);

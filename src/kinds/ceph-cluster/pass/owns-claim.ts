@@ -1,6 +1,6 @@
 import { type KubeObject, namespaceOf, Secret, type Stored } from "../../../kube/index.ts";
+import { isCreatedSince } from "../../../reconcile/deletion/creation-time.ts";
 import type { Proof } from "../../../reconcile/deletion/gate.ts";
-import { isCreatedSince } from "../../../reconcile/deletion/last-manager.ts";
 import type { Act } from "./act.ts";
 import { names } from "./names.ts";
 

@@ -433,17 +433,12 @@ export const mutants = [
       "[osd, ...deployed]",
       "[osd]",
     ],
-    [
-      "purges-the-next-osd-of-an-id",
-      "spares another one with its id",
-      'target === "id" && holder !== own',
-      "false",
-    ],
+    ["purges-the-next-osd-of-an-id", "spares another one with its id", "holder !== own", "false"],
     ["purges-an-osd-that-is-up", "spares one that is up", "own?.up === 1", "false"],
     [
       "frees-the-devices-of-a-living-osd",
       "spares the devices of one that Ceph has",
-      'own !== undefined && target === "remains"',
+      'own !== undefined && target !== "id"',
       "false",
     ],
     [

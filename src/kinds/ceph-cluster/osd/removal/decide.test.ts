@@ -39,6 +39,7 @@ const stopped: RemovalFacts = {
   isScaledDown: true,
   hasPod: false,
   isNodeGone: false,
+  areClaimsReused: false,
 };
 const destroyed = { inCeph: undefined };
 

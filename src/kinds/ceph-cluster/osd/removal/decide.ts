@@ -19,6 +19,8 @@ export interface RemovalFacts {
   readonly hasPod: boolean;
   /** Kubernetes no longer has its node, so nothing can wipe its disk. */
   readonly isNodeGone: boolean;
+  /** Its claims may have a later OSD with its id: the request is an old one, which has ended. */
+  readonly areClaimsReused: boolean;
 }
 
 /** The next action. Those that end in `IfSafe` need Ceph's word that the data is elsewhere. */
@@ -33,7 +35,8 @@ export type RemovalAction =
   | "awaitStop"
   | "wipe"
   | "awaitWipe"
-  | "finish";
+  | "finish"
+  | "drop";
 
 /**
  * Until Ceph has destroyed the OSD, the request decides. Afterwards there is no way back, and the
@@ -46,6 +49,7 @@ export function decideRemoval({
   isScaledDown,
   hasPod,
   isNodeGone,
+  areClaimsReused,
 }: RemovalFacts): RemovalAction {
   if (job === undefined) return "begin";
   if (inCeph !== undefined) {
@@ -58,6 +62,7 @@ export function decideRemoval({
     return inCeph.isUp || hasPod ? "awaitStop" : "destroyIfSafe";
   }
   if (!isScaledDown) return "stop";
+  if (areClaimsReused) return "drop";
   if (isNodeGone || job.state === "complete") return "finish";
   if (hasPod) return "awaitStop";
   return job.state === "suspended" ? "wipe" : "awaitWipe";

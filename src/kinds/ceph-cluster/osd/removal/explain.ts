@@ -134,7 +134,14 @@ export function sayEnded(
   return `${goal === "remove" ? "Purged" : "Destroyed"} osd.${id} and ${done}${next[goal]}`;
 }
 
-/** What that event adds if mons run on a node that has no OSD any more; empty without mons. */
+/** The event for a request that is older than the OSD which has the id now. */
+export const sayDropped = ({ id, uuid }: PlacedOsd, goal: RemovalGoal): string =>
+  `The operator drops an old request to ${goal} osd.${id}, and keeps its volume claims, because the request was for uuid ${uuid}, and another OSD has run with that id since; repeat the request only if you mean that one`;
+
+/**
+ * What the event at the end of a removal adds if mons run on a node that has no OSD any more;
+ * empty without mons.
+ */
 export function sayMonsLeft(
   namespace: string,
   { hostname }: PlacedOsd,

@@ -31,6 +31,7 @@ import { objectDependents } from "../../../../reconcile/deletion/dependents.ts";
 import type { Permission, Proof, Refusal } from "../../../../reconcile/deletion/gate.ts";
 import {
   gateOsd,
+  hasSuccessorRun,
   isSafeToDestroy,
   isWaitingForData,
 } from "../../../../reconcile/deletion/gate-osd.ts";
@@ -47,7 +48,7 @@ import { removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
 import type { RemovalGoal } from "./decide.ts";
 import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
-import { sayEnded, sayMonsLeft } from "./explain.ts";
+import { sayDropped, sayEnded, sayMonsLeft } from "./explain.ts";
 import { holdingPools } from "./holding-pools.ts";
 import { monsLeftWithout } from "./mons-left.ts";
 import { type Removal, type RemovalStage, type Removals } from "./progress.ts";
@@ -179,6 +180,7 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
     isScaledDown: deployment.spec?.replicas === 0,
     hasPod: podsOf(world, osd.id).length > 0,
     isNodeGone: bound !== undefined && isNodeGone(world, { hostname: bound }),
+    areClaimsReused: osd.claims !== undefined && hasSuccessorRun(osd, dump),
   });
   if (action === "begin" || begun === undefined) return begin(world, act, subject);
   const mustWait =
@@ -312,6 +314,11 @@ async function perform(
       return { type: "wiping", trouble: jobTrouble(world, begun.job, prepareFields) };
     case "finish":
       return finish(world, act, subject);
+    case "drop":
+      // the next pass deletes the Job, and then finds the OSD that is on the claims now
+      await deleteStored(act.kube, Deployment, deployment);
+      act.record({ type: "Normal", reason: "Preserved", message: sayDropped(osd, begun.goal) });
+      return { type: "ending" };
   }
 }
 
@@ -345,7 +352,8 @@ async function gateRemoval(
     return objectDependents(users.filter(({ metadata }) => metadata.name !== names.osd(osd.id)));
   };
   const wayOut = `if they are in use, delete Deployment ${names.osd(osd.id)} instead`;
-  const target = step === "destroy" ? "id" : "remains";
+  const remains = osd.claims === undefined ? "remains" : "claims";
+  const target = step === "destroy" ? "id" : remains;
   return gateOsd(act, {
     what: acts[step](`osd.${osd.id}`),
     request,

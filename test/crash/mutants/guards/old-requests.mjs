@@ -1,0 +1,76 @@
+import { inFile } from "../in-file.mjs";
+
+const deletion = "src/reconcile/deletion";
+const cluster = "src/kinds/ceph-cluster";
+const oldDeletions = "src/kinds/old-deletions.test.ts";
+
+/** A request that a restore of etcd brings back destroys nothing that is newer. */
+export const mutants = [
+  ...inFile(`${deletion}/creation-time.ts`, oldDeletions, [
+    [
+      "old-deletion-covers-all",
+      "minutes younger",
+      "timeOf(stamp) > deletedAt +",
+      "0 > deletedAt +",
+    ],
+    [
+      "old-deletion-trusts-clocks",
+      "a little later",
+      "passUnderWayMs + clocksDifferMs",
+      "passUnderWayMs",
+    ],
+  ]),
+  ...inFile("src/kinds/ceph-block-pool/remove.ts", oldDeletions, [
+    ["old-deletion-of-a-pool", "newer pool images", "pool === undefined ? [] : [pool]", "[]"],
+  ]),
+  ...inFile("src/kinds/ceph-block-pool-rados-namespace/remove.ts", oldDeletions, [
+    ["old-deletion-of-a-namespace", "RADOS namespace", "[view.pool]", "[]"],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem/remove.ts", oldDeletions, [
+    [
+      "old-deletion-of-a-filesystem",
+      "newer file system",
+      "request: requestOf(object, destroyed)",
+      "request: requestOf(object, [])",
+    ],
+    ["old-deletion-of-kept-pools", "gone again", "createdPools(existing)", "[]"],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem-subvolume-group/remove.ts", oldDeletions, [
+    ["old-deletion-of-a-group", "newer group", "deletionOf(object, created)", "deletionOf(object)"],
+  ]),
+  ...inFile("src/kinds/ceph-object-store/remove.ts", oldDeletions, [
+    [
+      "old-deletion-of-a-store",
+      "newer pool my-store",
+      "await deletionOfZone(ceph, object)",
+      "deletionOf(object)",
+    ],
+  ]),
+  ...inFile("src/rgw/zone-pools.ts", oldDeletions, [
+    ["old-deletion-of-a-zone", "newer pool west", "createdPools(pools)", "[]"],
+  ]),
+  ...inFile(`${cluster}/deletion/step.ts`, oldDeletions, [
+    ["old-deletion-of-a-cluster", "clean-up", "...(await newerPools(world, act)),", ""],
+  ]),
+  ...inFile(`${deletion}/gate-osd.ts`, `${deletion}/gate-osd.test.ts`, [
+    [
+      "old-removal-takes-reused-claims",
+      "successor has run",
+      'target === "claims" && hasSuccessorRun(osd, dump)',
+      "false",
+    ],
+  ]),
+  ...inFile(`${cluster}/osd/removal/decide.ts`, `${cluster}/osd/removal/old-request.test.ts`, [
+    ["old-removal-stays", "brings back", 'if (areClaimsReused) return "drop";', ""],
+  ]),
+  ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
+    ["old-wipe-takes-reused-claims", "successor that has run", 'osd["up_from"] > 0', "False"],
+  ]),
+  ...inFile(`${cluster}/dead-nodes/standing.ts`, `${cluster}/dead-nodes/standing.test.ts`, [
+    ["old-fence-blocks-a-client", "hears a client", "sessions.some(", "[].some("],
+    ["old-fence-stops-a-daemon", "hears a daemon", "quorum }).length > 0", "quorum }).length < 0"],
+  ]),
+  ...inFile(`${cluster}/dead-nodes/decide-standing.ts`, `${cluster}/dead-nodes/standing.test.ts`, [
+    ["old-fence-trusts-old-reports", "hears a client", "isBlocked || isReportFresh", "true"],
+  ]),
+];

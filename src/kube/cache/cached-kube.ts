@@ -40,6 +40,12 @@ export interface CachedKube extends Kube {
    * `start` aborts.
    */
   looked(): Promise<void>;
+  /**
+   * Lists every cached kind again, and reports what differs. After a restore of etcd, the server
+   * may accept a watch from a version that it has not reached, and send nothing. Resolves when each
+   * list has succeeded or failed; until one succeeds, reads of its kind go to the server.
+   */
+  listAgain(): Promise<void>;
   health(): CacheHealth;
 }
 
@@ -121,6 +127,7 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
     },
     synced: () => sync.promise,
     looked: () => look.promise,
+    listAgain: async () => void (await Promise.all(held.map((each) => each.listAgain()))),
     health: () => {
       const kinds = held.flatMap((each) => each.health() ?? []);
       return {

@@ -51,6 +51,8 @@ export interface KindHealth {
 export interface HeldKind {
   /** Watches it until the signal aborts. */
   run(signal: AbortSignal): void;
+  /** As for a `Reflector`. Until a list has succeeded, only the server answers reads. */
+  listAgain(): Promise<void>;
   /**
    * Whether objects of this kind in this namespace are cached; for an undefined namespace, whether
    * those of all namespaces are.
@@ -128,6 +130,7 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
   const compact = createCompactor();
   let synced = false;
   let looked = false;
+  let isOutdated = false;
   /** Why the last list of an optional kind was refused. */
   let refusal: "notFound" | "forbidden" | undefined;
   const cache = createKindCache<KubeObject>({
@@ -140,6 +143,7 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
     },
   });
   const replace: KindCache<KubeObject>["replace"] = (items, version) => {
+    isOutdated = false;
     cache.replace(items, version);
     if (synced) return;
     synced = looked = true;
@@ -169,6 +173,10 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
   });
   return {
     run: (signal) => void reflector.run(signal),
+    listAgain: () => {
+      isOutdated = synced;
+      return reflector.listAgain();
+    },
     holds: (of, where) =>
       of.plural === kind.plural &&
       of.apiVersion === kind.apiVersion &&
@@ -178,6 +186,7 @@ function holdAlways(spec: CachedKind, options: HeldKindOptions, refusedAgainMs?:
       // without permission to read the kind, the cache may be long out of date
       return (synced || refusal === "notFound") &&
         isCovered &&
+        !isOutdated &&
         reflector.trouble()?.isForbidden !== true
         ? store
         : undefined;

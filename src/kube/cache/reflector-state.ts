@@ -118,8 +118,9 @@ function afterWatch(
 }
 
 /**
- * A version is too new after etcd was restored from a backup. A list does not help if the server is
- * overloaded or unreachable.
+ * A version is too new after etcd was restored from a backup; but the server may also accept such a
+ * watch, so a new leader lists again in any case. A list does not help if the server is overloaded
+ * or unreachable.
  */
 function needsList(error: KubeError | undefined, failures: number): boolean {
   if (

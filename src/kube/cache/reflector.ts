@@ -35,6 +35,11 @@ export interface Reflector {
    * first.
    */
   run(signal: AbortSignal): Promise<void>;
+  /**
+   * Ends the watch, and lists the collection again. Resolves when that list has succeeded or
+   * failed, and at once if the reflector does not run.
+   */
+  listAgain(): Promise<void>;
   /** Undefined while healthy. */
   trouble(): ReflectorTrouble | undefined;
 }
@@ -62,7 +67,8 @@ export interface ReflectorOptions<T extends KubeObject> extends Selector {
  * Keeps `sink` in sync with a collection of the API server until the signal aborts.
  *
  * Guarantees: it continues after every failure. It reads and delivers nothing after the signal has
- * aborted. It lists the collection again only if the server cannot continue from the last version.
+ * aborted. It lists the collection again only on request, or if the server cannot continue from the
+ * last version.
  * Assumptions: `kube.watch` ends when its signal aborts, and detects dead connections.
  *
  * @example
@@ -76,7 +82,6 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   const log = options.log.child({ resource: resourceName(kind), ...scope });
   let trouble: ReflectorTrouble | undefined;
   let watchingSince: number | undefined;
-  let running: Promise<void> | undefined;
 
   const failed = (verb: "list" | "watch", error: KubeError): void => {
     const detail = explainFailure(verb, kind, namespace, error);
@@ -133,7 +138,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   };
 
   return {
-    run: (signal) => (running ??= follow({ list, watch, wait }, { ...options, log }, signal)),
+    ...inRounds({ list, watch, wait }, { ...options, log }),
     trouble: () => {
       if (watchingSince !== undefined && monotonicMs(clock) - watchingSince > surelyOpenMs)
         trouble = undefined;
@@ -149,14 +154,46 @@ interface Acts {
   wait(delayMs: number, signal: AbortSignal): Promise<ReflectorOutcome>;
 }
 
+type Policy = Pick<ReflectorOptions<KubeObject>, "random" | "log" | "refusedAgainMs">;
+
+/** Runs `follow`, which begins with a list, and runs it anew for each `listAgain`. */
+function inRounds(acts: Acts, policy: Policy): Pick<Reflector, "run" | "listAgain"> {
+  let running: Promise<void> | undefined;
+  /** Undefined unless the reflector runs. */
+  let round: AbortController | undefined;
+  let listed = Promise.withResolvers<void>();
+
+  const list: Acts["list"] = async (signal) => {
+    const outcome = await acts.list(signal);
+    if (!signal.aborted) {
+      listed.resolve();
+      listed = Promise.withResolvers();
+    }
+    return outcome;
+  };
+  const run = async (signal: AbortSignal): Promise<void> => {
+    signal.addEventListener("abort", () => round?.abort(signal.reason), { once: true });
+    while (!signal.aborted) {
+      round = new AbortController();
+      await follow({ ...acts, list }, policy, round.signal);
+    }
+    round = undefined;
+    listed.resolve();
+  };
+  return {
+    run: (signal) => (running ??= run(signal)),
+    listAgain: () => {
+      if (round === undefined) return Promise.resolve();
+      round.abort(new Error("The collection is listed again"));
+      return listed.promise;
+    },
+  };
+}
+
 /** Follows `nextReflectorState` until the signal aborts. */
 async function follow(
   acts: Acts,
-  {
-    random,
-    log,
-    refusedAgainMs,
-  }: Pick<ReflectorOptions<KubeObject>, "random" | "log" | "refusedAgainMs">,
+  { random, log, refusedAgainMs }: Policy,
   signal: AbortSignal,
 ): Promise<void> {
   let state: ReflectorState = { phase: "listing", failures: 0 };

@@ -162,10 +162,10 @@ export interface ControllerManager extends Manager {
  * Creates a manager, which is idle until `run`.
  *
  * Guarantees: controllers run only after the cache has synced, and only while this process is the
- * leader. A standby keeps its cache warm and is ready. On shutdown no new pass starts, running
- * passes may finish, events are written, and then the Lease is released. The Lease is renewed while
- * passes finish; if a pass does not, the Lease is left to expire. Shutdown takes at most `drainMs`
- * plus 6 s.
+ * leader. A standby keeps its cache warm and is ready, and lists again before it leads. On shutdown
+ * no new pass starts, running passes may finish, events are written, and then the Lease is
+ * released. The Lease is renewed while passes finish; if a pass does not, the Lease is left to
+ * expire. Shutdown takes at most `drainMs` plus 6 s.
  *
  * @example
  * const manager = createManager({ name: "widgets", kube });

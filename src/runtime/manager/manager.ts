@@ -1,5 +1,5 @@
 import type { CachedKube } from "../../kube/cache/cached-kube.ts";
-import type { Clock } from "../../kube/clock.ts";
+import { type Clock, monotonicMs } from "../../kube/clock.ts";
 import type { Logger } from "../../kube/logger.ts";
 import type { Controller } from "../controller/controller.ts";
 import type { LeaderElection } from "../election/leader-election.ts";
@@ -12,7 +12,8 @@ import {
 } from "./health-server.ts";
 
 /** The methods of a cache that the manager uses. */
-export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health">;
+export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health"> &
+  Partial<Pick<CachedKube, "listAgain">>;
 
 /** Options of a manager whose caches and controllers are connected by hand. */
 export interface ManagerOptions {
@@ -76,6 +77,8 @@ const lastStepMs = 2_000;
  */
 const stepDownMs = 4_000;
 const complaintMs = 10_000;
+/** A process that has waited longer for the Lease was a standby. */
+const standbyMs = 1_000;
 
 /**
  * Runs caches and controllers, with leader election, health checks and graceful shutdown.
@@ -84,18 +87,9 @@ const complaintMs = 10_000;
  * @example const { exitCode } = await manageParts({ clock, log, caches: [cache], controllers: [controller] }).run(signal);
  */
 export function manageParts(options: ManagerOptions): Manager {
-  const {
-    clock,
-    log,
-    caches,
-    controllers,
-    election,
-    events,
-    closeClients,
-    drainMs = 10_000,
-  } = options;
+  const { clock, log, caches, election, events, closeClients, drainMs = 10_000 } = options;
 
-  const lead = async (stop: AbortSignal): Promise<ManagerEnd> => {
+  const lead = async (stop: AbortSignal, wasStandby: boolean): Promise<ManagerEnd> => {
     const work = new AbortController();
     const abort = new AbortController();
     const hold = new AbortController();
@@ -103,9 +97,7 @@ export function manageParts(options: ManagerOptions): Manager {
     const lost = holding.then((end) =>
       end === "lost" ? ("lost" as const) : new Promise<never>(() => {}),
     );
-    const working = Promise.all(
-      controllers.map((controller) => controller.run({ stop: work.signal, abort: abort.signal })),
-    );
+    const working = runControllers(options, { stop: work.signal, abort: abort.signal }, wasStandby);
     const quit = (reason: string): ManagerEnd => {
       abort.abort(new Error(reason));
       work.abort(new Error(reason));
@@ -155,15 +147,32 @@ export function manageParts(options: ManagerOptions): Manager {
       try {
         for (const cache of caches) cache.start(ending.signal);
         if (!(await syncCaches(options, stop))) return { exitCode: 0, reason: reasonOf(stop) };
+        const syncedAt = monotonicMs(clock);
         if (election !== undefined && !(await election.acquire(stop)))
           return { exitCode: 0, reason: reasonOf(stop) };
-        return await lead(stop);
+        return await lead(stop, monotonicMs(clock) - syncedAt > standbyMs);
       } finally {
         ending.abort(new Error("The process stops"));
         await server?.close();
       }
     },
   };
+}
+
+/**
+ * Runs the controllers until they end. The caches of a standby list again first: etcd may have been
+ * restored meanwhile, which ends a leader, but which no watch reports.
+ */
+async function runControllers(
+  { caches, controllers }: ManagerOptions,
+  signals: { readonly stop: AbortSignal; readonly abort: AbortSignal },
+  wasStandby: boolean,
+): Promise<void> {
+  if (wasStandby) {
+    const listing = Promise.all(caches.flatMap((cache) => cache.listAgain?.() ?? []));
+    await Promise.race([listing, abortOf(signals.stop)]);
+  }
+  await Promise.all(controllers.map((controller) => controller.run(signals)));
 }
 
 /** Starts the health server if a port is configured. */

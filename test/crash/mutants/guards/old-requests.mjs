@@ -3,6 +3,7 @@ import { inFile } from "../in-file.mjs";
 const deletion = "src/reconcile/deletion";
 const cluster = "src/kinds/ceph-cluster";
 const oldDeletions = "src/kinds/old-deletions.test.ts";
+const newLeader = "src/runtime/manager/new-leader.test.ts";
 
 /** A request that a restore of etcd brings back destroys nothing that is newer. */
 export const mutants = [
@@ -65,6 +66,12 @@ export const mutants = [
   ]),
   ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
     ["old-wipe-takes-reused-claims", "successor that has run", 'osd["up_from"] > 0', "False"],
+  ]),
+  ...inFile("src/runtime/manager/manager.ts", newLeader, [
+    ["new-leader-keeps-its-cache", "answers its list", "if (wasStandby)", "if (false)"],
+  ]),
+  ...inFile("src/kube/cache/held-kind.ts", newLeader, [
+    ["new-leader-reads-an-old-list", "refuses its list", "isOutdated = synced;", ""],
   ]),
   ...inFile(`${cluster}/dead-nodes/standing.ts`, `${cluster}/dead-nodes/standing.test.ts`, [
     ["old-fence-blocks-a-client", "hears a client", "sessions.some(", "[].some("],

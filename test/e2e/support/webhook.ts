@@ -21,13 +21,20 @@ interface AdmissionReview {
 const name = "templates.example.com";
 const port = 19_443;
 
+/** A Job's template cannot change later. */
+const rules = {
+  deployments: { apiGroups: ["apps"], operations: ["CREATE", "UPDATE"] },
+  jobs: { apiGroups: ["batch"], operations: ["CREATE"] },
+} as const;
+
 /**
  * Registers a mutating webhook: this process changes the Pod template of each Deployment in the
- * operator's namespace that is created or changed. If the API server cannot reach it, Deployments
- * stay as they are. Returns the function that ends it.
+ * operator's namespace that is created or changed, or of each new Job. If the API server cannot
+ * reach it, they stay as they are. Returns the function that ends it.
  */
 export async function startWebhook(
   change: (template: PodTemplateSpec) => PodTemplateSpec,
+  resource: keyof typeof rules = "deployments",
 ): Promise<() => Promise<void>> {
   // the API server's own certificate: it is also valid for 127.0.0.1
   const [cert = "", key = ""] = await Promise.all(
@@ -53,7 +60,7 @@ export async function startWebhook(
   ];
   const way = spawn("nsenter", ["--net=/run/netns/tc-control", ...gate], { stdio: "ignore" });
   const ended = once(way, "close");
-  await applyObjects(configuration(cert));
+  await applyObjects(configuration(cert, resource));
   return async () => {
     way.kill();
     await ended;
@@ -82,7 +89,7 @@ function answerTo(
   };
 }
 
-function configuration(certificate: string): KubeObject {
+function configuration(certificate: string, resource: keyof typeof rules): KubeObject {
   return {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "MutatingWebhookConfiguration",
@@ -94,14 +101,7 @@ function configuration(certificate: string): KubeObject {
           url: `https://127.0.0.1:${port}/`,
           caBundle: Buffer.from(certificate).toString("base64"),
         },
-        rules: [
-          {
-            apiGroups: ["apps"],
-            apiVersions: ["v1"],
-            operations: ["CREATE", "UPDATE"],
-            resources: ["deployments"],
-          },
-        ],
+        rules: [{ ...rules[resource], apiVersions: ["v1"], resources: [resource] }],
         namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
         admissionReviewVersions: ["v1"],
         sideEffects: "None",

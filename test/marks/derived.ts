@@ -171,6 +171,13 @@ export const derived: readonly Mark[] = [
   },
   {
     place: "annotation",
+    keys: ["reloader.stakater.com/ignore"],
+    on: "the Secrets and ConfigMaps that the operator rewrites for its daemons",
+    is: "derived",
+    says: "that Reloader must not restart the daemons when they change",
+  },
+  {
+    place: "annotation",
     keys: ["osd.rook.io/replaces-version"],
     on: "the Secret with an OSD's passphrase",
     is: "derived",

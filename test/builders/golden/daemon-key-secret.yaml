@@ -4,6 +4,8 @@ type: kubernetes.io/rook
 metadata:
   name: rook-ceph-mds-myfs-a-keyring
   namespace: rook-ceph
+  annotations:
+    reloader.stakater.com/ignore: "true"
 data:
   # [mds.myfs-a]
   #   key = AQBkeyOfTheTestsAAAAAAAAAAAAAAAAAAAAAAAA==

@@ -12,6 +12,8 @@ metadata:
       uid: cluster-uid
       controller: true
       blockOwnerDeletion: true
+  annotations:
+    reloader.stakater.com/ignore: "true"
 data:
   # [mgr.a]
   #   key = AQBkeyOfTheTestsAAAAAAAAAAAAAAAAAAAAAAAA==

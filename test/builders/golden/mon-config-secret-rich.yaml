@@ -12,6 +12,8 @@ metadata:
       uid: cluster-uid
       controller: true
       blockOwnerDeletion: true
+  annotations:
+    reloader.stakater.com/ignore: "true"
 data:
   # [v2:10.96.0.1:3300,v1:10.96.0.1:6789],[v2:[fd00::3]:3300]
   mon_host: W3YyOjEwLjk2LjAuMTozMzAwLHYxOjEwLjk2LjAuMTo2Nzg5XSxbdjI6W2ZkMDA6OjNdOjMzMDBd

@@ -5,6 +5,8 @@ metadata:
   namespace: rook-ceph
   labels:
     pvc_name: set1-data-0abcde
+  annotations:
+    reloader.stakater.com/ignore: "true"
 type: kubernetes.io/rook
 data:
   # AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=

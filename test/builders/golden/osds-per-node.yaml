@@ -13,6 +13,8 @@ metadata:
       uid: cluster-uid
       controller: true
       blockOwnerDeletion: true
+  annotations:
+    reloader.stakater.com/ignore: "true"
 data:
   node1.example: "2"
   node2: "1"

@@ -17,6 +17,7 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   });
   await world.settle();
   const identity = { ...key, name: "rook-ceph-mon" };
+  const ofKeyring = { "reloader.stakater.com/ignore": "true" };
   const annotations = async () => {
     const objects = [
       await world.kube.get(Secret, identity),
@@ -27,7 +28,7 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   };
   expect(await annotations()).toEqual([
     { backup: "daily" },
-    { backup: "daily" },
+    { ...ofKeyring, backup: "daily" },
     { backup: "daily" },
   ]);
   const { data } = (await world.kube.get(Secret, identity)) ?? {};
@@ -39,12 +40,12 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   await world.settle();
   expect(await annotations()).toEqual([
     { theirs: "kept", archive: "yes" },
-    { archive: "yes" },
+    { ...ofKeyring, archive: "yes" },
     { archive: "yes" },
   ]);
 
   await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null } });
   await world.settle();
-  expect(await annotations()).toEqual([{ theirs: "kept" }, {}, {}]);
+  expect(await annotations()).toEqual([{ theirs: "kept" }, ofKeyring, {}]);
   expect((await world.kube.get(Secret, identity))?.data).toEqual(data);
 });

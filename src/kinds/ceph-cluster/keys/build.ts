@@ -2,6 +2,7 @@ import { type KeyringEntry, renderKeyring } from "../../../ceph/keyring.ts";
 import { type KeyRecord, withRecord } from "../../../daemons/key-record.ts";
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
+import { notReloaded } from "../../../daemons/pod/not-reloaded.ts";
 import type { Secret } from "../../../kube/index.ts";
 import { names } from "../pass/names.ts";
 import { withClusterMetadata } from "../pods/cluster-metadata.ts";
@@ -13,7 +14,7 @@ export function keyringSecret(
   entries: readonly KeyringEntry[],
   record?: KeyRecord,
 ): Secret {
-  const secret = clusterSecret(context, name, { keyring: renderKeyring(entries) });
+  const secret = notReloaded(clusterSecret(context, name, { keyring: renderKeyring(entries) }));
   // users back it up together with the cluster's identity
   return name === names.adminKeyring
     ? { ...secret, metadata: withClusterMetadata(context, secret.metadata) }

@@ -4,6 +4,7 @@ import { appLabels, daemonLabels } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../../daemons/pod/daemon-deployment.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
+import { notReloaded } from "../../../daemons/pod/not-reloaded.ts";
 import {
   bindFlags,
   connectionFlags,
@@ -154,12 +155,12 @@ export function osdsPerNode(
   const ofNodes = [...Map.groupBy(osds, ({ hostname }) => hostname)].sort(([a], [b]) =>
     a < b ? -1 : 1,
   );
-  return {
+  return notReloaded({
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: ownedBy(context, names.osdsPerNode, appLabels(apps.osd, context.namespace)),
     data: Object.fromEntries(ofNodes.map(([hostname, { length }]) => [hostname, String(length)])),
-  };
+  });
 }
 
 /** Rook's names, from which this operator and Rook read an OSD. */

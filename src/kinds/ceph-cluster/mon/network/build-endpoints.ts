@@ -7,6 +7,7 @@ import {
 import { clusterSecret } from "../../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../../daemons/pod/metadata.ts";
+import { notReloaded } from "../../../../daemons/pod/not-reloaded.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Node, Secret, Stored } from "../../../../kube/index.ts";
 import { disasterProtection, names } from "../../pass/names.ts";
@@ -23,13 +24,14 @@ export function configSecret(
   mons: readonly PlacedAddress[],
   { joining, exists }: { readonly joining: readonly string[]; readonly exists: boolean },
 ): Secret {
-  return clusterSecret(context, names.config, {
+  const secret = clusterSecret(context, names.config, {
     mon_host: formatMonHost(mons.map(({ address, port }) => monAddressAt(address, port))),
     mon_initial_members: mons.map((mon) => mon.id).join(","),
     [joiningKey]: joining.join(","),
     [clusterExistsKey]: exists ? "true" : "",
     [initialModulesKey]: initialModules(context),
   });
+  return notReloaded(secret);
 }
 
 type PlacedAddress = Pick<PlacedMon, "id" | "address" | "port">;

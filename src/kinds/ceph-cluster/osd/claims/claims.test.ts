@@ -330,6 +330,19 @@ describe("an encrypted device set", () => {
     expect(mounts.map((names) => names?.includes("encryption"))).toEqual([false, true, false]);
   });
 
+  test("tells Reloader to ignore the passphrases, also one from an earlier release", async () => {
+    const world = await start({ encrypted: true });
+    const ignore = "reloader.stakater.com/ignore";
+    const keys = (await passphrases(world)).map((name) => ({ namespace, name }));
+    for (const key of keys.slice(0, 1))
+      await world.kube.mergePatch(Secret, key, { metadata: { annotations: { [ignore]: null } } });
+
+    await world.settle();
+
+    for (const key of keys)
+      expect((await world.kube.get(Secret, key))?.metadata.annotations?.[ignore]).toBe("true");
+  });
+
   test("keeps claims and passphrases when the CephCluster is deleted, unless its data is to be destroyed", async () => {
     const left = async (more: object) => {
       const world = await start({ encrypted: true }, more);

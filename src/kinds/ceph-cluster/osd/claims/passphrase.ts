@@ -1,5 +1,6 @@
 import type { KeyStore } from "../../../../api/ceph-cluster/key-store.ts";
 import type { BuildContext } from "../../../../daemons/pod/context.ts";
+import { notReloaded } from "../../../../daemons/pod/not-reloaded.ts";
 import type { Secret, Volume, VolumeMount } from "../../../../kube/index.ts";
 import { passphraseName } from "../../storage/osd-claims.ts";
 
@@ -14,13 +15,13 @@ export function passphraseSecret(
   dataClaim: string,
   random: (bytes: number) => Uint8Array,
 ): Secret {
-  return {
+  return notReloaded({
     apiVersion: "v1",
     kind: "Secret",
     metadata: { name: passphraseName(dataClaim), namespace, labels: { pvc_name: dataClaim } },
     type: "kubernetes.io/rook",
     data: { [passphraseKey]: btoa(Buffer.from(random(128)).toString("base64")) },
-  };
+  });
 }
 
 /** What a program needs to get the passphrase of a claim; see passphrases.py. */

@@ -3,6 +3,7 @@ import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../../daemons/names.ts";
+import { reloaderIgnore } from "../../../../daemons/pod/not-reloaded.ts";
 import { hostnameOf } from "../../../../daemons/pod/schedulable-nodes.ts";
 import { topologyTypes } from "../../../../daemons/topology-types.ts";
 import {
@@ -160,7 +161,7 @@ const isClaimJob = (job: Job) =>
 
 /**
  * Enlarges claims. Those of Rook and their passphrase stop belonging to the CephCluster, with which
- * they would be deleted.
+ * they would be deleted. An older passphrase gets the mark for Reloader, because rotations rewrite it.
  */
 async function maintainClaims(
   { context }: World,
@@ -172,29 +173,29 @@ async function maintainClaims(
     kind: Kind<T>,
     object: Named<T> | undefined,
     change: object = {},
+    marks: object = {},
   ) => {
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) return;
     const { name, uid, resourceVersion, ownerReferences = [] } = object.metadata;
     const released = isOwnedBy(object, context.owner.uid)
       ? { ownerReferences: ownerReferences.filter((each) => each.uid !== context.owner.uid) }
       : {};
-    if (Object.keys({ ...released, ...change }).length === 0) return;
+    if (Object.keys({ ...released, ...marks, ...change }).length === 0) return;
     const key = { namespace: context.namespace, name };
     await write(kind, name, () =>
       act.kube.mergePatch(kind, key, {
-        metadata: { uid, resourceVersion, ...released },
+        metadata: { uid, resourceVersion, ...released, ...marks },
         ...change,
       }),
     );
   };
-  if (claims.data !== undefined)
-    await patch(
-      Secret,
-      await act.kube.get(Secret, {
-        namespace: context.namespace,
-        name: passphraseName(claims.data.metadata.name),
-      }),
-    );
+  const secretName = claims.data && passphraseName(claims.data.metadata.name);
+  const secret =
+    secretName === undefined
+      ? undefined
+      : await act.kube.get(Secret, { namespace: context.namespace, name: secretName });
+  const isMarked = secret?.metadata.annotations?.[reloaderIgnore] !== undefined;
+  await patch(Secret, secret, {}, isMarked ? {} : { annotations: { [reloaderIgnore]: "true" } });
   for (const role of claimRoles) {
     const claim = claims[role];
     const wanted = set.templates.find((template) => template.role === role)?.spec;

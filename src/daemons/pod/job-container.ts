@@ -4,6 +4,7 @@
 
 import type { Job, Pod, Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
+import { hasEnded } from "./pods.ts";
 
 /** The name of the container that does the work, in each of the operator's Jobs. */
 export const jobContainers = {
@@ -40,7 +41,11 @@ export function jobAnswer(pods: readonly Pod[]): Termination | undefined {
 }
 
 /** Whether a webhook has added a container to a Job's Pod. */
-export const hasSidecar = ({ spec }: Pod): boolean => (spec?.containers.length ?? 0) > 1;
+const hasSidecar = ({ spec }: Pod): boolean => (spec?.containers.length ?? 0) > 1;
+
+/** Whether a Job has succeeded in one of these Pods, and only a sidecar keeps that running. */
+export const isKeptRunning = (pods: readonly Pod[]): boolean =>
+  jobAnswer(pods.filter((pod) => hasSidecar(pod) && !hasEnded(pod))) !== undefined;
 
 /**
  * The Jobs with the status that they would have without sidecars: one is complete once its own

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { osdWorld, readiness } from "../../../test/support/osd-world.ts";
 import {
   createSettledWorld,
   createTestWorld,
@@ -61,6 +62,43 @@ describe("with a sidecar that outlives the container of each Job", () => {
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
     const labels = { app: "rook-ceph-detect-version" };
     expect(await world.kube.list(Pod, { labels })).toHaveLength(1);
+  });
+
+  test("an OSD is removed only once the container that wipes has succeeded", async () => {
+    const disks = ["sdb#a", "sdb#b", "sdb#c", "sdb#d"];
+    const world = await osdWorld(disks, { useAllNodes: true, useAllDevices: true });
+    injectIntoJobs(world);
+    const mend = world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.["app"] === "rook-ceph-osd-wipe"
+        ? { type: "end", afterMs: 100, exitCode: 1 }
+        : undefined,
+    );
+    const annotations = { "osd.rook.io/remove": "yes-really-remove-osd-1" };
+    const osd = { ...key, name: "rook-ceph-osd-1" };
+
+    await world.kube.mergePatch(Deployment, osd, { metadata: { annotations } });
+    await runPasses(world, 10);
+    expect(await readiness(world)).toMatch(/^RemovingOSDs: .*crash-looping/);
+
+    mend();
+    await runPasses(world, 12, 30_000);
+    expect(JSON.stringify(world.events())).toMatch(/OSDDestroyed.*\/dev\/sdb/);
+    expect(await world.kube.list(Pod, { labels: { app: "rook-ceph-osd-wipe" } })).toEqual([]);
+  });
+
+  test("the clean-up ends the Pods of earlier Jobs, and lets the cluster go", async () => {
+    const cleanupPolicy = { confirmation: "yes-really-destroy-data" };
+    const world = await createTestWorld({ devices });
+    injectIntoJobs(world);
+    await runPasses(world, 12);
+
+    await world.kube.mergePatch(CephCluster, key, { spec: { cleanupPolicy } });
+    await world.kube.delete(CephCluster, key);
+    await runPasses(world, 8);
+
+    expect(await world.kube.get(CephCluster, key)).toBeUndefined();
+    expect(world.events().filter(({ reason }) => reason === "CleanedUp")).toHaveLength(3);
+    expect(await world.kube.list(Pod)).toEqual([]);
   });
 
   test("a failed container is a failed Job, which is reported and repeated", async () => {

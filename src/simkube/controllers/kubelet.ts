@@ -4,6 +4,7 @@ import { type ContainerParts, failContainers, startContainers } from "./containe
 import { isStaying } from "./owned.ts";
 import type { PodBehaviour, PodTiming } from "./pod-behaviour.ts";
 import { createPodLives, type Life, nodeIps, type PodLives } from "./pod-lives.ts";
+import { warn } from "./sim-events.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
@@ -20,6 +21,8 @@ export interface Kubelet {
    * their log; a daemon is restarted.
    */
   crash(pod: Pod, log: string): void;
+  /** Stops a running Pod for good, because its node lacks something. */
+  evict(pod: Pod, message: string): void;
   /** The log of the Pod's last run that failed; undefined if none has. */
   crashLogOf(pod: Pod): string | undefined;
 }
@@ -98,6 +101,20 @@ export function createKubelet(options: KubeletOptions): Kubelet {
     forget(uid) {
       lives.forget(uid);
       stopping.delete(uid);
+    },
+    evict(pod, message) {
+      const life = lives.of(pod);
+      if (life?.state.type !== "running" || lives.there(pod) === undefined) return;
+      life.cancel();
+      const stopped = { reason: "Evicted", message };
+      warn(store, pod, stopped, { component: "kubelet", now: clock.now() });
+      lives.move(pod, life, {
+        type: "ended",
+        exitCode: 137,
+        message: "",
+        since: clock.now(),
+        stopped,
+      });
     },
     crashLogOf: (pod) => lives.of(pod)?.crashLog,
     crash(pod, log) {

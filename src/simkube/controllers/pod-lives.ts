@@ -146,11 +146,13 @@ function stateOf(pod: Pod): ContainerState | undefined {
   if (running?.startedAt !== undefined && container?.ready === true)
     return { type: "running", ready: true, since: Date.parse(running.startedAt) };
   if (terminated?.finishedAt === undefined) return undefined;
+  const { reason, message = "" } = pod.status ?? {};
   return {
     type: "ended",
     exitCode: terminated.exitCode,
     message: terminated.message ?? "",
     since: Date.parse(terminated.finishedAt),
+    ...(reason === undefined ? {} : { stopped: { reason, message } }),
   };
 }
 

@@ -47,6 +47,11 @@ export interface SimControllers {
    * daemon are restarted.
    */
   crash(pod: ObjectKey, log: string): void;
+  /**
+   * The kubelet evicts a running Pod with this message, as under pressure. The Pod stays as a
+   * failed one.
+   */
+  evict?(pod: ObjectKey, message: string): void;
   /** The log of a Pod's last run that failed; undefined if none has. */
   crashLogOf?(pod: ObjectKey): string | undefined;
   stop(): void;
@@ -105,6 +110,10 @@ export function createSimControllers(options: SimControllersOptions): SimControl
     crash: (key, log) => {
       const pod = store.get(Pod, key);
       if (pod !== undefined) kubelet.crash(pod, log);
+    },
+    evict: (key, message) => {
+      const pod = store.get(Pod, key);
+      if (pod !== undefined) kubelet.evict(pod, message);
     },
     crashLogOf: (key) => {
       const pod = store.get(Pod, key);

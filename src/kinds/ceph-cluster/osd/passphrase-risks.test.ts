@@ -10,6 +10,7 @@ import {
 } from "../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { CronJob, Job, Pod, Secret } from "../../../kube/kinds.ts";
+import { withSidecar } from "../../../simkube/index.ts";
 import { passphraseName } from "../storage/osd-claims.ts";
 
 async function rest(world: TestWorld): Promise<void> {
@@ -133,6 +134,21 @@ describe("an encrypted OSD", () => {
     await write(data["dmcrypt-key"] ?? "");
     expect(await restartedBy(world, () => rotate(world, "later"))).toEqual([0]);
     expect(await readiness(world)).not.toMatch(/warning: .*osd\.\d/);
+  });
+
+  test("has the result of its rotation's own container, and keeps no Job for a sidecar", async () => {
+    const world = await onClaims();
+    world.sim.faults.mutatePods((pod) => withSidecar(pod, "istio-proxy"));
+    const { data, write } = await firstSecret(world);
+    await write(btoa("from an old backup"));
+    await rotate(world, "first");
+    expect(await readiness(world)).toMatch(/failed for osd.0: Job first .*does not open OSD 0/);
+
+    await write(data["dmcrypt-key"] ?? "");
+    await rotate(world, "second");
+
+    expect(await readiness(world)).not.toMatch(/warning: .*osd\.\d/);
+    expect(await world.names(Job)).toEqual(["rook-ceph-detect-version"]);
   });
 
   test("that has started since its rotation failed is updated", async () => {

@@ -18,7 +18,7 @@ import type { World } from "../pass/world.ts";
 import { prepareFields } from "../pods/daemon-types.ts";
 import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
 import { neededSecrets } from "./claims/passphrase.ts";
-import { askedOf } from "./devices/findings.ts";
+import { rotatedClaimOf } from "./claims/rotation.ts";
 import { begunRemovals } from "./removal/wipe-job.ts";
 
 /**
@@ -125,9 +125,8 @@ const createdAt = ({ metadata }: Stored<KubeObject>) => Date.parse(metadata.crea
  */
 function lastRotations(jobs: readonly Stored<Job>[]): ReadonlyMap<string | undefined, Stored<Job>> {
   const ended = jobs.filter((job) => appOf(job) === apps.osdKeyRotation && hasJobEnded(job));
-  const claimOf = (job: Job) => /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];
   return new Map(
-    ended.sort((a, b) => createdAt(a) - createdAt(b)).map((job) => [claimOf(job), job]),
+    ended.sort((a, b) => createdAt(a) - createdAt(b)).map((job) => [rotatedClaimOf(job), job]),
   );
 }
 

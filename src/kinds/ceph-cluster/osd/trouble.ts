@@ -1,10 +1,12 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { currentPod } from "../../../daemons/daemon-view.ts";
 import { daemonTrouble, type Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import type { SettingFields } from "../../../daemons/diagnosis/setting-fields.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
+import { appOf } from "../../../daemons/labels.ts";
 import { labelled, withOsdId } from "../../../daemons/lookups.ts";
 import { isReady, readySince } from "../../../daemons/pod/pods.ts";
-import { namespaceOf } from "../../../kube/index.ts";
+import { namespaceOf, type Pod, type Stored } from "../../../kube/index.ts";
 import { apps, names } from "../pass/names.ts";
 import { osdType, setPlacementField } from "../pods/daemon-types.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
@@ -37,10 +39,7 @@ export function osdTrouble(
         ? "the flag noin keeps it out: ceph osd unset noin"
         : `to use it, run ceph osd in ${id}`,
     };
-  const pod = labelled(seen.pods, "ceph-osd-id", String(id)).find(
-    ({ metadata }) =>
-      metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
-  );
+  const pod = podOfOsd(seen.pods, id);
   if (pod === undefined || !isReady(pod) || seen.now - readySince(pod) < patienceMs)
     return undefined;
   return {
@@ -50,4 +49,11 @@ export function osdTrouble(
       ? "the flag noup keeps it down: ceph osd unset noup"
       : `check that it can reach the mons: kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}`,
   };
+}
+
+/** The Pod of an OSD that counts: an evicted one only until it has a successor. */
+export function podOfOsd(pods: readonly Stored<Pod>[], id: number): Stored<Pod> | undefined {
+  return currentPod(
+    labelled(pods, "ceph-osd-id", String(id)).filter((pod) => appOf(pod) === apps.osd),
+  );
 }

@@ -148,6 +148,15 @@ export const mutants = [
       "false",
     ],
   ]),
+  ...inFile("src/daemons/pod/job-container.ts", "src/daemons/pod/job-container.test.ts", [
+    [
+      "sidecar-answers-for-a-wipe",
+      "only its sidecar has succeeded",
+      ".find(isJobContainer)",
+      ".at(0)",
+    ],
+    ["failed-wipe-counts-as-an-answer", "will be restarted", "end?.exitCode === 0", "end"],
+  ]),
   ...inFile(`${deletion}/plan-cleanup.ts`, `${deletion}/plan-cleanup.test.ts`, [
     ["cleanup-beside-daemons", "when its last Pod is gone", " && isQuiet(host)", ""],
     [

@@ -4,6 +4,7 @@
 import type { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { lastEvent } from "../../../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../../../daemons/labels.ts";
+import { endedByOwnContainer } from "../../../../daemons/pod/job-container.ts";
 import { apps, findingsOf } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../../../kube/index.ts";
 import type { ManagedObject } from "../../../../reconcile/kind-definition.ts";
@@ -123,12 +124,14 @@ async function observeJobs(
     namespace,
     expressions: [{ key, operator: "In", values } as const],
   });
-  const all =
-    (await read(
-      look,
-      kube.list(Job, among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup])),
-    )) ?? [];
-  const jobs = all.filter((job) => jobEnd(job, "Complete") === undefined).slice(0, mostAsked);
+  const ofJobs = among("app", [apps.version, apps.prepare, apps.osdWipe, apps.cleanup]);
+  const all = (await read(look, kube.list(Job, ofJobs))) ?? [];
+  const isOpen = (job: Job) => jobEnd(job, "Complete") === undefined;
+  const fields = { "status.phase": { not: "Succeeded" } };
+  const unfinished = all.some(isOpen)
+    ? ((await read(look, kube.list(Pod, { ...ofJobs, fields }))) ?? [])
+    : [];
+  const jobs = endedByOwnContainer(all, unfinished).filter(isOpen).slice(0, mostAsked);
   const podsOf = async (some: readonly Stored<Job>[]) => {
     const names = some.map(({ metadata }) => metadata.name);
     return some.length === 0

@@ -3,6 +3,7 @@
 
 import { lastEvent } from "../../../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../../../daemons/labels.ts";
+import { endedByOwnContainer } from "../../../../daemons/pod/job-container.ts";
 import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../../kinds/index.ts";
 import {
@@ -153,7 +154,7 @@ export async function observeWorkloads(
   return {
     pods: [...known, ...(await withLastWords(look, others))],
     deployments: own(deployments),
-    jobs: own(jobs),
+    jobs: endedByOwnContainer(own(jobs), listed),
     daemonSets: own(daemonSets),
     events: [
       ...recent.filter(isOfKubernetes),

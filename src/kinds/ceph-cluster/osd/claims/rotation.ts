@@ -1,14 +1,16 @@
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
-import { named } from "../../../../daemons/lookups.ts";
+import { belongingTo, labelled, named } from "../../../../daemons/lookups.ts";
 import { applier } from "../../../../daemons/names.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { jobContainers } from "../../../../daemons/pod/job-container.ts";
+import { isKeptRunning, jobContainers } from "../../../../daemons/pod/job-container.ts";
 import {
   CronJob,
   deleteStored,
+  hasJobEnded,
   isApplied,
+  type Job,
   type Named,
   rejectionOf,
 } from "../../../../kube/index.ts";
@@ -18,6 +20,8 @@ import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { devicePodTemplate, lvmLocks } from "../device-pod.ts";
+import { askedOf } from "../devices/findings.ts";
+import { removeJob } from "../devices/prepare.ts";
 import { claimPlacement } from "./build.ts";
 import { passphraseAccess } from "./passphrase.ts";
 
@@ -87,7 +91,7 @@ export function rotationCronJob(
  * Returns those that the API server rejects.
  */
 export async function ensureRotations(
-  { deployments, unmanaged }: World,
+  world: World,
   act: Act,
   {
     context,
@@ -99,6 +103,8 @@ export async function ensureRotations(
     readonly osds: readonly PlacedOsd[];
   },
 ): Promise<Troubled[]> {
+  const { deployments, unmanaged } = world;
+  await endHeldRotations(world, act);
   const { namespace, spec } = context;
   const { passphraseSchedule: schedule, keyStore } = spec.security;
   const encrypted = osds.filter(({ claims, isEncrypted }) => claims !== undefined && isEncrypted);
@@ -121,3 +127,24 @@ export async function ensureRotations(
   }
   return rejected;
 }
+
+/**
+ * Deletes the rotations that have succeeded while a sidecar runs on: at their deadline they would
+ * count as failed. The earlier ones of that OSD go first, or an old failure would seem the latest.
+ */
+async function endHeldRotations({ jobs, pods }: World, act: Act): Promise<void> {
+  const rotations = labelled(jobs, "app", apps.osdKeyRotation);
+  for (const held of rotations.filter((job) => isKeptRunning(belongingTo(pods, job)))) {
+    const earlier = rotations.filter(
+      (job) =>
+        rotatedClaimOf(job) === rotatedClaimOf(held) &&
+        job.metadata.creationTimestamp < held.metadata.creationTimestamp &&
+        hasJobEnded(job),
+    );
+    for (const job of [...earlier, held]) await removeJob(act, job);
+  }
+}
+
+/** The name of the data's claim whose passphrase a Job rotates. */
+export const rotatedClaimOf = (job: Job): string | undefined =>
+  /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];

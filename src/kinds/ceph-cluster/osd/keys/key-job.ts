@@ -9,6 +9,9 @@ import { placementOf } from "../../pods/placement.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { devicePodTemplate } from "../device-pod.ts";
 
+/** Seconds after which Kubernetes fails such a Job. */
+export const keyJobDeadlineSeconds = 300;
+
 const program = lazyProgram("compare_key");
 
 /** The name of the Job that compares an OSD's keys. */
@@ -35,7 +38,7 @@ export function keyJob(
     metadata: ownedBy(context, keyJobName(id), labels),
     spec: {
       backoffLimit: 0,
-      activeDeadlineSeconds: 300,
+      activeDeadlineSeconds: keyJobDeadlineSeconds,
       template: devicePodTemplate(context, {
         hostname,
         image,

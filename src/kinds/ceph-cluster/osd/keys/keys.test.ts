@@ -1,6 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
+import { keyOf } from "../../../../kube/index.ts";
 import { Job, Pod } from "../../../../kube/kinds.ts";
+import { withSidecar } from "../../../../simkube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 
@@ -81,6 +83,36 @@ describe("the key of an OSD", () => {
 
     expect(said).toContain(`exit code 1: ${words}; Ceph refuses its CRUSH location`);
     expect(said).not.toContain("a Job is comparing");
+  });
+
+  test("is restored although a sidecar runs on, and an evicted Pod of the OSD is left", async () => {
+    const { world } = await restartAfter(async (w) => {
+      w.sim.faults.mutatePods((pod) => withSidecar(pod, "a-proxy"));
+      for (let times = 0; times < 10; times += 1) {
+        for (const pod of await w.kube.list(Pod, { labels: { "ceph-osd-id": "0" } }))
+          w.sim.controllers.evict?.(keyOf(pod), "The node was low on resource: memory.");
+        if (times === 8) await w.ceph.admin().command({ prefix: "auth rm", entity: "osd.0" });
+        await w.clock.advance(5000);
+      }
+    });
+
+    expect(inCeph(world)).toBeDefined();
+    expect(await keyJobs(world)).toEqual([]);
+  });
+
+  test("is compared anew before the deadline fails a Job that a sidecar keeps running", async () => {
+    const { world, said } = await restartAfter((w) => {
+      w.sim.faults.mutatePods((pod) => withSidecar(pod, "a-proxy"));
+      w.ceph.state()?.osds.delete(0);
+      w.ceph.state()?.entities.delete("osd.0");
+    });
+    expect(said).toContain("is not Ceph's osd.0");
+    expect(await keyJobs(world)).toHaveLength(1);
+
+    await world.clock.advance(90_000);
+    await world.reconcile(key);
+
+    expect(await keyJobs(world)).toEqual([]);
   });
 
   test("stays unchanged if the OSD was purged, which the status reports", async () => {

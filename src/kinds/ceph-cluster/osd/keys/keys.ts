@@ -2,9 +2,9 @@ import type { OsdMap } from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
-import { labelled } from "../../../../daemons/lookups.ts";
+import { belongingTo } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
-import { jobAnswer } from "../../../../daemons/pod/job-container.ts";
+import { isKeptRunning, jobAnswer } from "../../../../daemons/pod/job-container.ts";
 import {
   createOnce,
   deleteStored,
@@ -21,7 +21,8 @@ import { apps } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 import { prepareFields } from "../../pods/daemon-types.ts";
 import type { PlacedOsd } from "../../storage/placed-osd.ts";
-import { keyJob, keyJobName } from "./key-job.ts";
+import { podOfOsd } from "../trouble.ts";
+import { keyJob, keyJobDeadlineSeconds, keyJobName } from "./key-job.ts";
 
 /** What is known about the keys of an OSD that does not start. */
 export type KeyFinding =
@@ -103,7 +104,11 @@ async function follow(
   if (!job.status?.succeeded) return { type: "comparing" };
   const found =
     readKeyAnswer(job, world.pods) ?? readKeyAnswer(job, await podsOfJob(act.live, job));
-  if (found === undefined || world.now - found.at >= answerHoldsMs) {
+  // at the deadline, Kubernetes would fail a Job that a sidecar keeps running, and delete its Pod
+  const isNearDeadline =
+    isKeptRunning(belongingTo(world.pods, job)) &&
+    world.now - Date.parse(job.metadata.creationTimestamp) >= (keyJobDeadlineSeconds * 1000) / 2;
+  if (found === undefined || world.now - found.at >= answerHoldsMs || isNearDeadline) {
     await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
     return undefined;
   }
@@ -127,11 +132,8 @@ const notLetIn = /^\s*$|failed to fetch mon config/;
  * When the OSD's container last terminated, in milliseconds since 1970, if it has terminated more
  * than once and its key may be the cause.
  */
-function refusedAt(pods: readonly Pod[], osd: number): number | undefined {
-  const pod = labelled(pods, "ceph-osd-id", String(osd)).find(
-    ({ metadata }) =>
-      metadata.labels?.["app"] === apps.osd && metadata.deletionTimestamp === undefined,
-  );
+function refusedAt(pods: readonly Stored<Pod>[], osd: number): number | undefined {
+  const pod = podOfOsd(pods, osd);
   const status = pod?.status?.containerStatuses?.find(({ name }) => name === "osd");
   const ended = status?.state?.terminated ?? status?.lastState?.terminated;
   if (

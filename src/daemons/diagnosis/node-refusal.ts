@@ -1,13 +1,15 @@
 import type { Affinity, Node, Stored, Toleration } from "../../kube/index.ts";
 import { timeOf } from "../pod/pods.ts";
 import { isNodeReady, matchesAffinity, untoleratedTaint } from "../pod/schedulable-nodes.ts";
+import { conditionsAgainst, unreadyTaints } from "./node-pressure.ts";
 import { fenceTrouble, nodeTrouble } from "./node-trouble.ts";
 import type { Trouble } from "./trouble.ts";
 
 /** Whether a ready node still has the taint of an unready one, which Kubernetes is about to remove. */
 export function hasJustBecomeReady(node: Stored<Node>): boolean {
-  const keys = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
-  return isNodeReady(node) && node.spec?.taints?.some(({ key }) => keys.includes(key)) === true;
+  return (
+    isNodeReady(node) && node.spec?.taints?.some(({ key }) => unreadyTaints.includes(key)) === true
+  );
 }
 
 /**
@@ -37,8 +39,8 @@ export function nodeRefusal(
     };
   }
   const taint = untoleratedTaint(node, placement.tolerations ?? []);
-  if (taint !== undefined && hasJustBecomeReady(node))
-    return { what: "has just become ready, and is still tainted", since: undefined, help: [] };
+  const [condition] = conditionsAgainst(placement.tolerations, node).filter(Boolean);
+  if (condition !== undefined) return condition;
   if (taint !== undefined)
     return {
       what: "has an untolerated taint",

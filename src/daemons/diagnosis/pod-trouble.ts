@@ -1,9 +1,10 @@
 import { type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
 import { isReady, readySince, timeOf } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
-import { type Advice, advise, command, type Help } from "./advice.ts";
+import { type Advice, advise, command, type Help, sayHelp } from "./advice.ts";
 import { explainExit } from "./explain-exit.ts";
 import { lastWords, remedyFor } from "./last-words.ts";
+import { conditionsAgainst, unwellNodeFor } from "./node-pressure.ts";
 import { fenceTrouble, nodeTrouble } from "./node-trouble.ts";
 import type { AnswerCodes } from "./script-answer.ts";
 import type { SettingFields } from "./setting-fields.ts";
@@ -74,13 +75,24 @@ export function podTroubleOf(
   const scheduled = pod.status?.conditions?.find((c) => c.type === "PodScheduled");
   if (lost !== undefined)
     return { ...lost, what: `waits for ${node?.metadata.name ?? "its node"}, which ${lost.what}` };
+  const isRefusedByOwnNode = scheduled?.status === "False" && node?.spec?.unschedulable !== true;
+  const [condition] =
+    node && isRefusedByOwnNode
+      ? conditionsAgainst(pod.spec?.tolerations, node).filter(Boolean)
+      : [];
+  if (node !== undefined && condition !== undefined)
+    return {
+      ...condition,
+      code: "unschedulable",
+      what: `waits for ${node.metadata.name}, which ${condition.what}`,
+    };
   if (scheduled?.status === "False")
     return {
       code: "unschedulable",
       what: "cannot be scheduled",
       since: timeOf(scheduled.lastTransitionTime) ?? readySince(pod),
       detail: schedulingDetail(scheduled.message ?? scheduled.reason ?? "no reason given", pod),
-      help: schedulingHelp(scheduled.message ?? "", fields, pod, node),
+      help: schedulingHelp(scheduled.message ?? "", fields, pod, { node, nodes }),
     };
   if (pod.status?.phase === "Failed" && pod.status.reason === "DeadlineExceeded")
     return {
@@ -339,7 +351,7 @@ function schedulingHelp(
   message: string,
   fields: SettingFields,
   pod: Pod,
-  node: Node | undefined,
+  { node, nodes }: { readonly node: Node | undefined; readonly nodes: readonly Stored<Node>[] },
 ): Help {
   if (lacksRoom(message)) return `make room on a node, or lower ${fields.resources}.requests`;
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
@@ -351,8 +363,7 @@ function schedulingHelp(
     return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
   // the message also counts the taints of nodes that the Pod is not meant for
   const isCordoned = node?.spec?.unschedulable === true && /unschedulable/.test(message);
-  if (/untolerated taint/.test(message) && !isCordoned)
-    return `remove the taint, or tolerate it in ${fields.placement}.tolerations`;
+  if (/untolerated taint/.test(message) && !isCordoned) return taintHelp(pod, nodes, fields);
   if (/unschedulable/.test(message))
     return pinned === undefined
       ? "uncordon a node"
@@ -361,4 +372,16 @@ function schedulingHelp(
   const help = `bring back a matching node, or change ${fields.placement}`;
   const hasClaim = pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim);
   return hasClaim ? `${help}, unless the node affinity of its volume is the obstacle` : help;
+}
+
+/** The scheduler's message does not say which taint is in the way, so the nodes have to. */
+function taintHelp(pod: Pod, nodes: readonly Stored<Node>[], { placement }: SettingFields): Help {
+  const unwell = unwellNodeFor(pod, nodes);
+  if (unwell !== undefined) {
+    const { what, help } = unwell.trouble;
+    return `${unwell.name} ${what}${help.length === 0 ? "" : `: ${sayHelp(help)}`}`;
+  }
+  return nodes.length > 0
+    ? `remove the taint, or tolerate it in ${placement}.tolerations`
+    : `repair a node that is not ready or under pressure; tolerate any other taint in ${placement}.tolerations`;
 }

@@ -1,5 +1,6 @@
 import { sayObjects } from "../../text.ts";
 import type { Misfit } from "../pod/pod-fit.ts";
+import { pressureOfTaint } from "./node-pressure.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import { type Trouble } from "./trouble.ts";
 
@@ -41,7 +42,10 @@ export function sayMisfit(misfit: Misfit, fields: FitFields): string {
     case "podAffinity":
       return `does not match ${fieldOf(fields, misfit.type)}`;
     case "tolerations":
-      return `has an untolerated taint (${misfit.taint})`;
+      return (
+        pressureOfTaint(misfit.taint.replace(/:.*/, "")) ??
+        `has an untolerated taint (${misfit.taint})`
+      );
     case "podAntiAffinity":
       return `is excluded by ${fieldOf(fields, misfit.type)} because of Pod ${misfit.pod}`;
     case "keptAway":

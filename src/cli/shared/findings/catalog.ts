@@ -155,6 +155,11 @@ export const catalog = {
         "A Pod is ready, but has restarted 3 times, last within 30 minutes, or was OOMKilled within 3 days. This is a fault or an outage while Ceph waits for a daemon that keeps restarting.",
       remedy: "Correct what has ended it.",
     },
+    PodEvicted: {
+      meaning:
+        "A kubelet has evicted the Pod of a daemon within the last hour, because its node lacked memory or disk space. The daemon may run again.",
+      remedy: "Make room on that node, and give the daemons requests and a priority class.",
+    },
     PodFailing: {
       meaning:
         "Another Pod or Job of Ceph, Rook or the drivers has failed for 2 minutes, or has not been ready for 10. An evicted Pod without a ready successor and a failed Job count for a day. A standby provisioner without a node is a note.",

@@ -203,7 +203,7 @@ describe("an update of Ceph", () => {
     [
       "tainted",
       { taints: [{ key: "node.kubernetes.io/disk-pressure", effect: "NoSchedule" as const }] },
-      "has an untolerated taint (node.kubernetes.io/disk-pressure:NoSchedule)",
+      "is low on disk space (DiskPressure)",
     ],
   ])(
     "stops no mon and no OSD that could not start again: one node is %s",

@@ -3,6 +3,7 @@
 import type { OsdMetadata } from "../../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../../ceph/commands/pool.ts";
 import { visible } from "../../../../ceph/quote.ts";
+import { currentPod } from "../../../../daemons/daemon-view.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { labelled, lookupBy } from "../../../../daemons/lookups.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
@@ -34,7 +35,7 @@ export const deploymentOf = (
 
 /** Undefined if it has none, or only one that ends. */
 export const podOf = ({ pods = [] }: Surroundings, daemon: Mentioned): Stored<Pod> | undefined =>
-  objectsOf(pods, daemon).find(({ metadata }) => metadata.deletionTimestamp === undefined);
+  currentPod(objectsOf(pods, daemon));
 
 export const poolOf = ({ osdMap }: CheckFacts, pg: string): PoolDetail | undefined =>
   osdMap?.pools.find(({ pool }) => pool === Number.parseInt(pg, 10));

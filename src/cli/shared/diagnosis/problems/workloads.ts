@@ -5,6 +5,7 @@ import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { creationTrouble } from "../../../../daemons/diagnosis/creation-trouble.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
+import { pressuresOn } from "../../../../daemons/diagnosis/node-pressure.ts";
 import { nodeTrouble } from "../../../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
@@ -34,6 +35,7 @@ import { helpWithRooksError } from "../rook/errors.ts";
 import { isWellUnderRook } from "../rook/status.ts";
 import { type Topic, topicOfObject } from "../topics.ts";
 import { obstaclesOf } from "./ceph-faults.ts";
+import { evictionProblems } from "./evictions.ts";
 import { isOfFencedNode } from "./fences.ts";
 import { groupTroubles } from "./troubles.ts";
 
@@ -164,6 +166,7 @@ export function workloadProblems(seen: Observed, earlier: readonly Problem[]): P
   ];
   return [
     ...pressureProblems(seen, topics),
+    ...evictionProblems(seen),
     ...groupTroubles(needed, (_group, { object }) => ({
       severity: "warning",
       code: "PodFailing",
@@ -212,7 +215,12 @@ function jobTroubles(seen: Observed, pods: readonly Stored<Pod>[]) {
       return [];
     const hasFailedLongAgo =
       now - (timeOf(jobEnd(object, "Failed")?.lastTransitionTime) ?? now) > rememberedMs;
-    return hasFailedLongAgo || wasJobEvicted(seen, object)
+    // the operator repeats a lost detection if it needs that; a sidecar keeps its Pod until a drain
+    const isLostDetection =
+      appOf(object) === apps.version &&
+      jobEnd(object, "Failed") !== undefined &&
+      belongingTo(workloads.pods, object).length === 0;
+    return hasFailedLongAgo || isLostDetection || wasJobEvicted(seen, object)
       ? []
       : {
           object,
@@ -242,6 +250,7 @@ export function lastingTrouble(seen: Observed, pod: Stored<Pod>): Trouble | unde
   if (isRemnant && peersOf(seen, pod).some(isSuccessor)) return undefined;
   const trouble = podTroubleOf(pod, {
     now,
+    nodes: seen.nodes,
     fields: fieldsOf(pod),
     warning: warnings.get(metadata.uid),
   });
@@ -336,22 +345,6 @@ function eventProblems(
   }));
 }
 
-const pressures: Readonly<Record<string, readonly [what: string, help: string]>> = {
-  DiskPressure: [
-    "is low on disk space",
-    "free space there, or the kubelet evicts Pods; delete nothing in dataDirHostPath",
-  ],
-  MemoryPressure: [
-    "is low on memory",
-    "move applications away, and give the daemons resources.requests and priorityClassNames",
-  ],
-  PIDPressure: [
-    "is low on process IDs",
-    "find what starts so many processes there, or raise kernel.pid_max",
-  ],
-  NetworkUnavailable: ["has no Pod network", "repair its CNI plugin"],
-};
-
 /** The conditions of the daemons' nodes, and the lost nodes that have only agents or drivers. */
 function pressureProblems(
   { workloads, nodes, deployments, now }: Observed,
@@ -379,18 +372,7 @@ function pressureProblems(
     const hasDaemons =
       pinned.has(labels?.["kubernetes.io/hostname"] ?? host) ||
       pods.some(({ metadata }) => metadata.labels?.["rook_cluster"]);
-    return (hasDaemons ? (node.status?.conditions ?? []) : []).flatMap(
-      ({ type, status, lastTransitionTime }) => {
-        const [what, help = ""] = (status === "True" && pressures[type]) || [];
-        return what === undefined
-          ? []
-          : {
-              name,
-              host,
-              trouble: { what: `${what} (${type})`, since: timeOf(lastTransitionTime), help },
-            };
-      },
-    );
+    return (hasDaemons ? pressuresOn(node) : []).map((trouble) => ({ name, host, trouble }));
   });
   return groupTroubles(troubled, (_group, { host }) => ({
     severity: "warning",

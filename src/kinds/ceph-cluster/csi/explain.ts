@@ -84,8 +84,10 @@ export function explainHowToGetDriver(
 function explainHold(hold: MountHold, user: string): string {
   if (hold.type === "youngQuorum")
     return "mounts may not have reconnected since the last election of the mons";
-  const places = sayObjects(hold.places);
   const byForce = `if the key has leaked, run "ceph auth rm ${user}", after which mounts with it hang`;
+  if (hold.type === "absentMons")
+    return `mounts may be waiting for a mon outside the quorum: ${sayObjects(hold.mons)}; ${byForce}`;
+  const places = sayObjects(hold.places);
   return hold.type === "connected"
     ? `it is in use on ${places}; drain each node to mount its volumes again, and allow the driver 25 minutes to close idle connections; ${byForce}`
     : `nodes with volumes are not Ready: ${places}; repair or delete them; ${byForce}`;

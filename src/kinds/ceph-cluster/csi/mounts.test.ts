@@ -1,12 +1,14 @@
 import { expect, test } from "@jest/globals";
 import { oneNodeSpec } from "../../../../test/kinds/kind-fixtures.ts";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { change, live, request, startWith } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { CustomResourceDefinition, Node } from "../../../kube/index.ts";
+import { CustomResourceDefinition, Deployment, Node } from "../../../kube/index.ts";
 import { mountHold } from "./mounts.ts";
 
 const user = "client.csi-rbd-node";
+const csi = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
 const usersIn = (world: TestWorld) =>
   [...(world.ceph.state()?.entities.keys() ?? [])]
     .filter((name) => name.startsWith("client.csi-rbd"))
@@ -26,12 +28,7 @@ async function rotateWith(connected: readonly string[]): Promise<TestWorld> {
   const address = (await world.kube.get(Node, { name: "node1" }))?.status?.addresses?.[0]?.address;
   world.ceph.setOldClients(...connected.map((name) => `${name} at ${address}`));
   await world.clock.advance(60_000);
-  const csi = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
-  await world.kube.mergePatch(
-    CephCluster,
-    { namespace: "rook-ceph", name: "rook-ceph" },
-    { spec: { security: { cephx: { csi } } } },
-  );
+  await world.kube.mergePatch(CephCluster, request, { spec: { security: { cephx: { csi } } } });
   await world.settle();
   return world;
 }
@@ -65,6 +62,25 @@ test("the command of the message removes a leaked key for good", async () => {
   expect(await message(world)).toBe("Cluster created successfully");
 });
 
+test("a user without a session stays while a mon is outside the quorum", async () => {
+  const world = await startWith(3, { healthCheck: { daemonHealth: { mon: { disabled: true } } } });
+  for (const definition of csiDefinitions)
+    await world.kube.create(CustomResourceDefinition, definition);
+  await world.settle();
+  await change(world, Deployment, "rook-ceph-mon-c", { spec: { replicas: 0 } });
+  await world.clock.advance(60_000);
+
+  await world.kube.mergePatch(CephCluster, request, { spec: { security: { cephx: { csi } } } });
+  await world.settle();
+  expect(usersIn(world)).toEqual([user, `${user}.2`, "client.csi-rbd-provisioner.2"]);
+
+  await change(world, Deployment, "rook-ceph-mon-c", { spec: { replicas: 1 } });
+  await live(world, 20);
+  expect(usersIn(world)).toContain(user);
+  await live(world, 40);
+  expect(usersIn(world)).not.toContain(user);
+});
+
 const node = (
   name: string,
   ready: string,
@@ -85,7 +101,7 @@ test("a node that is not Ready keeps the user only if it has volumes of Ceph", (
     node("other", "Unknown", ["kubernetes.io/csi/disk.example.com^1"]),
   ];
   const holdWith = (...more: Node[]) =>
-    mountHold(user, { sessions: [], quorumAgeMs: 60_000, nodes: [...nodes, ...more] });
+    mountHold(user, { sessions: [], quorumAgeMs: 60_000, absentMons: [], nodes: [...nodes, ...more] });
 
   expect(holdWith()).toBeUndefined();
   expect(holdWith(node("cut-off", "Unknown", ofCeph))).toEqual({
@@ -95,7 +111,7 @@ test("a node that is not Ready keeps the user only if it has volumes of Ceph", (
 });
 
 test("just after an election, the user stays although no mount has reconnected yet", () => {
-  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, nodes: [] })).toMatchObject({
+  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, absentMons: [], nodes: [] })).toMatchObject({
     type: "youngQuorum",
   });
 });
@@ -111,7 +127,7 @@ test("a client is named by the node whose range of Pods has its address, or else
     usesMsgr1: false,
   }));
 
-  expect(mountHold(user, { sessions, quorumAgeMs: 60_000, nodes })).toEqual({
+  expect(mountHold(user, { sessions, quorumAgeMs: 60_000, absentMons: [], nodes })).toEqual({
     type: "connected",
     places: ["198.51.100.7", "a", "b"],
   });

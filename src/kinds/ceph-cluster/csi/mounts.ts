@@ -14,6 +14,8 @@ import type { Node } from "../../../kube/index.ts";
 export interface Mounts {
   readonly sessions: readonly ClientSession[];
   readonly quorumAgeMs: number;
+  /** The mons of the monmap that are outside the quorum. */
+  readonly absentMons: readonly string[];
   readonly nodes: readonly Node[];
 }
 
@@ -26,6 +28,8 @@ export type MountHold =
   | { readonly type: "connected"; readonly places: readonly string[] }
   /** These nodes have volumes and are not Ready, so their mounts may be cut off from the mons. */
   | { readonly type: "silentNodes"; readonly places: readonly string[] }
+  /** The kernel picks a mon at random, and waits 30 s for a dead one, so no time is enough. */
+  | { readonly type: "absentMons"; readonly mons: readonly string[] }
   /** Mounts may not have reconnected since the last election. */
   | { readonly type: "youngQuorum"; readonly leftMs: number };
 
@@ -34,8 +38,9 @@ export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise
   const { quorum_names: mons } = await quorumStatus(ceph);
   const sessions = await clientSessions(ceph, mons);
   // asked last, so that an election during the other questions counts
-  const { quorum_age: age } = await quorumStatus(ceph);
-  return { sessions, quorumAgeMs: age * 1000, nodes };
+  const { quorum_age: age, quorum_names: inQuorum, monmap } = await quorumStatus(ceph);
+  const absentMons = monmap.mons.map(({ name }) => name).filter((mon) => !inQuorum.includes(mon));
+  return { sessions, quorumAgeMs: age * 1000, absentMons, nodes };
 }
 
 /**
@@ -44,7 +49,7 @@ export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise
  */
 export function mountHold(
   user: string,
-  { sessions, quorumAgeMs, nodes }: Mounts,
+  { sessions, quorumAgeMs, absentMons, nodes }: Mounts,
 ): MountHold | undefined {
   const addresses = new Set(
     sessions
@@ -59,6 +64,7 @@ export function mountHold(
     .filter((node) => !isNodeReady(node) && hasCephVolumes(node))
     .flatMap(({ metadata }) => metadata.name ?? []);
   if (silent.length > 0) return { type: "silentNodes", places: silent.sort() };
+  if (absentMons.length > 0) return { type: "absentMons", mons: absentMons.toSorted() };
   return quorumAgeMs < reconnectMs
     ? { type: "youngQuorum", leftMs: reconnectMs - quorumAgeMs }
     : undefined;

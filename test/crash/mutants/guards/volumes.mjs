@@ -39,6 +39,14 @@ export const mutants = [
     named: "just after an election",
   },
   {
+    ...mounts,
+    name: "removes-a-user-while-a-mon-is-away",
+    what: "a rotation removes a CSI user while its mount may wait for a dead mon",
+    find: "if (absentMons.length > 0)",
+    put: "if (false)",
+    named: "outside the quorum",
+  },
+  {
     name: "releases-what-serves-volumes",
     what: "a deletion with all data removes the MDSs while volumes hold it up",
     file: "src/reconcile/child-work.ts",

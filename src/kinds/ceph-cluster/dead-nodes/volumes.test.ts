@@ -23,12 +23,13 @@ const reader = { containers: mounting(true) };
 const writer = { containers: mounting(false) };
 
 /** What holds the fence if the node has a Pod for each of these specs, by default with the claim. */
-function unfencedWith(specs: readonly object[]): readonly string[] {
+function unfencedWith(specs: readonly object[], ofVolume: object = {}): readonly string[] {
+  const volume = { ...foreignVolume, spec: { ...foreignVolume.spec, ...ofVolume } };
   const pods = specs.map((spec) => ({
     metadata: { namespace: "shop", name: "app" },
     spec: { volumes: [claim(false)], ...spec },
   }));
-  const storage = { pods, volumes: [foreignVolume], profiles: [], clusters: ["rook-ceph"] };
+  const storage = { pods, volumes: [volume], profiles: [], clusters: ["rook-ceph"] };
   return usesOf(node, [node], storage as unknown as Storage, "rook-ceph").unfenced;
 }
 
@@ -53,5 +54,45 @@ describe("a foreign volume", () => {
     ["it is attached, and its Pod is gone", []],
   ])("holds the fence if %s", (_, specs) => {
     expect(unfencedWith(specs)).toEqual(["shop/films"]);
+  });
+});
+
+describe("a Pod with readOnly", () => {
+  const csi = { driver: "other", volumeHandle: "films" };
+  const disk = { csi, accessModes: ["ReadWriteOnce"] };
+  const inTree = (source: object) => ({ csi: undefined, accessModes: ["ReadWriteOnce"], ...source });
+  const bySource = { ...writer, volumes: [claim(true)] };
+  const holds = (spec: object, ofVolume: object) =>
+    unfencedWith([spec], ofVolume).includes("shop/films");
+
+  test.each<[string, object, object]>([
+    ["a CSI driver's disk, although in its mounts", reader, disk],
+    ["a CSI driver's disk, although in its source", bySource, disk],
+    ["a disk with a mode for writers", reader, { csi, accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }],
+    ["a raw disk for many nodes", bySource, { csi, accessModes: ["ReadWriteMany"], volumeMode: "Block" }],
+    ["an iSCSI disk, if only in its mounts", reader, inTree({ iscsi: {} })],
+  ])("holds the fence with %s", (_, spec, ofVolume) => {
+    expect(holds(spec, ofVolume)).toBe(true);
+  });
+
+  test.each<[string, object, object]>([
+    ["a disk that is attached read-only", reader, { ...disk, csi: { ...csi, readOnly: true } }],
+    ["a disk for readers alone", reader, { csi, accessModes: ["ReadOnlyMany"] }],
+    ["an iSCSI disk, if in its source", bySource, inTree({ iscsi: {} })],
+    ["a file system for many nodes", reader, { csi, accessModes: ["ReadWriteMany"] }],
+    ["an NFS share", reader, inTree({ nfs: {} })],
+    ["a share of Ceph's NFS driver", reader, { ...disk, csi: { driver: "a.nfs.csi.ceph.com" } }],
+  ])("holds no fence with %s", (_, spec, ofVolume) => {
+    expect(holds(spec, ofVolume)).toBe(false);
+  });
+
+  test("holds the fence with an inline disk, if only in its mounts", () => {
+    const inline = { ...reader, volumes: [{ name: "data", iscsi: {} }] };
+
+    expect(unfencedWith([reader, inline])).toEqual(["shop/app/data"]);
+  });
+
+  test("holds the fence with a claim whose volume is unknown", () => {
+    expect(holds(reader, { claimRef: undefined })).toBe(true);
   });
 });

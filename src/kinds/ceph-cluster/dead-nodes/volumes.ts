@@ -51,6 +51,9 @@ const harmless = [
   "secret",
 ] as const;
 
+/** The types of volumes that are file systems on a server, to which a mere mount writes nothing. */
+const sharedFilesystems = ["azureFile", "cephfs", "glusterfs", "nfs", "quobyte"] as const;
+
 const withClaim = lookupBy(claimPathOf);
 const withNameOnNodes = lookupBy(nameOnNodes);
 
@@ -77,11 +80,11 @@ export function usesOf(
   const { volumes, profiles, clusters } = storage;
   const pods = storage.pods.filter((pod) => !hasEnded(pod));
   const claims = pods.flatMap((pod) =>
-    claimsOf(pod).map(({ path, alias }) => ({
-      name: path,
-      volumes: withClaim(volumes, path).filter(isCurrent),
-      mayWrite: !onlyReads(pod, alias),
-    })),
+    claimsOf(pod).map(({ path, alias }) => {
+      const bound = withClaim(volumes, path).filter(isCurrent);
+      const onlyReads = bound.length > 0 && bound.every((each) => onlyReadsClaim(pod, alias, each));
+      return { name: path, volumes: bound, mayWrite: !onlyReads };
+    }),
   );
   const claimed = new Set(claims.flatMap((each) => each.volumes));
   const attachments = attachedOf(node).map((name) => {
@@ -146,20 +149,48 @@ function networkVolumesOf(pod: Stored<Pod>): string[] {
   const { metadata, spec } = pod;
   return (spec?.volumes ?? []).flatMap((volume) => {
     const isClaim = (volume.persistentVolumeClaim ?? volume.ephemeral) !== undefined;
-    const isReadOnly = onlyReads(pod, volume.name);
+    const isShared = sharedFilesystems.some((type) => volume[type] !== undefined);
+    const isReadOnly =
+      hasReadOnlySource(pod, volume.name) || (isShared && hasReadOnlyMounts(pod, volume.name));
     const isHarmless = harmless.some((type) => volume[type] !== undefined) || isReadOnly;
     return isClaim || isHarmless ? [] : `${metadata.namespace}/${metadata.name}/${volume.name}`;
   });
 }
 
 /**
- * Whether the Pod has `readOnly` in the source of this volume, or in all of its mounts. The kubelet
- * does not enforce an access mode, so the PersistentVolume proves nothing.
+ * Whether the node writes nothing to the volume of a Pod's claim.
+ *
+ * 1. The Pod must have `readOnly`, because the kubelet does not enforce an access mode.
+ * 2. That is enough for a shared file system.
+ * 3. The node mounts the file system of a block volume for writing before it gives it to the Pod,
+ *    unless it has attached the volume read-only. A CSI driver learns that from the
+ *    PersistentVolume, and the plugins in the kubelet from the Pod's source.
  */
-function onlyReads({ spec }: Pod, volumeName: string): boolean {
+function onlyReadsClaim(pod: Pod, alias: string, volume: PersistentVolume): boolean {
+  const isSourceReadOnly = hasReadOnlySource(pod, alias);
+  if (!isSourceReadOnly && !hasReadOnlyMounts(pod, alias)) return false;
+  if (isSharedFilesystem(volume)) return true;
+  const { csi, accessModes = [] } = volume.spec ?? {};
+  if (csi === undefined) return isSourceReadOnly;
+  return csi.readOnly === true || accessModes.join() === "ReadOnlyMany";
+}
+
+/** Of a foreign CSI driver, only an access mode shows that. */
+function isSharedFilesystem({ spec }: PersistentVolume): boolean {
+  if (spec?.csi === undefined) return sharedFilesystems.some((type) => spec?.[type] !== undefined);
+  const isForMany = spec.accessModes?.includes("ReadWriteMany") === true;
+  const isOfCeph = ["cephfs", "nfs"].includes(typeOf(spec.csi.driver));
+  return isOfCeph || (isForMany && spec.volumeMode !== "Block");
+}
+
+function hasReadOnlySource({ spec }: Pod, volumeName: string): boolean {
+  const sources = Object.values(spec?.volumes?.find(({ name }) => name === volumeName) ?? {});
+  return sources.some((source) => Object(source).readOnly === true);
+}
+
+/** Whether the Pod mounts the volume, and has `readOnly` in all of these mounts. */
+function hasReadOnlyMounts({ spec }: Pod, volumeName: string): boolean {
   const isOfVolume = ({ name }: { readonly name: string }) => name === volumeName;
-  const sources = Object.values(spec?.volumes?.find(isOfVolume) ?? {});
-  if (sources.some((source) => Object(source).readOnly === true)) return true;
   const containers = [
     ...(spec?.initContainers ?? []),
     ...(spec?.containers ?? []),

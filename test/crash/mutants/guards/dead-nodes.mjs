@@ -381,6 +381,20 @@ export const mutants = [
       "raw block",
     ],
     [
+      "reader-of-a-disk",
+      "a read-only mount makes a block volume harmless",
+      "if (isSharedFilesystem(volume))",
+      "if (true)",
+      "a CSI driver",
+    ],
+    [
+      "reader-of-an-inline-disk",
+      "a read-only mount makes an inline block volume harmless",
+      "(isShared && hasReadOnlyMounts",
+      "(hasReadOnlyMounts",
+      "an inline disk",
+    ],
+    [
       "reader-without-pod",
       "an attached volume without a Pod counts as read-only",
       "!attached.some((each) => claimed.has(each))",

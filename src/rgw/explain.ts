@@ -43,17 +43,20 @@ export function explainPurge(bucket: string, left: number): string {
   return `RGW is deleting bucket ${bucket}, which has ${counted(left, "object")} left`;
 }
 
+/** RGW does not say whether a purge runs. */
+const mayPurge = "RGW may already be deleting its objects";
+
 /** A purge that got no answer, and did not lower the count. `words` are those of the error. */
 export function explainStalledPurge(bucket: string, left: number, words: string): string {
-  return `The deletion of bucket ${bucket} shows no progress, with ${counted(left, "object")} left (${words}); if this lasts, stop the clients that write to it, and check Ceph with jackdaw status`;
+  return `The deletion of bucket ${bucket} shows no progress, with ${counted(left, "object")} left (${words}), but ${mayPurge}; if this lasts, stop the clients that write to it, and check Ceph with jackdaw status`;
 }
 
 /** A purge that waits for these pools. */
 export function explainPurgeInOutage(bucket: string, pools: readonly string[]): string {
-  return `The deletion of bucket ${bucket} waits for inactive placement groups in ${sayObjects(pools)}; jackdaw status says what they need`;
+  return `The deletion of bucket ${bucket} waits for inactive placement groups in ${sayObjects(pools)}, and ${mayPurge}; jackdaw status says what they need`;
 }
 
 /** Why a bucket whose count rises gets no purge. */
 export function explainGrowingBucket(bucket: string, objects: number): string {
-  return `Bucket ${bucket} is still growing, and has ${counted(objects, "object")}; its deletion goes on once you stop the clients that write to it`;
+  return `Bucket ${bucket} is still growing, and has ${counted(objects, "object")}; ${mayPurge}; stop the clients that write to it`;
 }

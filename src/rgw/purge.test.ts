@@ -1,14 +1,20 @@
 import { describe, expect, test } from "@jest/globals";
+import { withOldAdminApi } from "../../test/support/object-lock.ts";
 import { statusScene } from "../../test/support/status-scene.ts";
 import { dataOf, keyOf, objectOf } from "../../test/support/store-objects.ts";
 import { createStoreScene } from "../../test/support/store-scene.ts";
 import type { TestWorld } from "../../test/support/test-world.ts";
 import { CephObjectStoreAccount as Account } from "../api/ceph-object-store-account/ceph-object-store-account.ts";
-import { ObjectBucketClaim as Claim } from "../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucketClaim as Claim,
+  ObjectBucket,
+} from "../api/object-bucket-claim/object-bucket-claim.ts";
+import type { Ceph } from "../ceph/ceph.ts";
 import { CephError } from "../ceph/ceph-error.ts";
 import { quotaOf } from "../ceph/gateway/admin-ops.ts";
 import { Deployment } from "../kube/index.ts";
 
+const photos = { storageClassName: "deleted", bucketName: "photos" };
 const purging = /^PurgingBucket: RGW is deleting bucket photos, which has \d+ objects left$/;
 
 /**
@@ -31,10 +37,22 @@ function makeLarge({ ceph, sim }: TestWorld, step = 1000) {
   return rgw;
 }
 
-async function withClaim() {
-  const scene = await createStoreScene();
-  await scene.create(Claim, "apps/one", { storageClassName: "deleted", bucketName: "photos" });
-  return scene;
+async function withClaim(reroute?: (ceph: Ceph) => Ceph, bucketOwner?: string) {
+  const scene = await createStoreScene(undefined, reroute);
+  if (bucketOwner !== undefined) scene.addUser(bucketOwner);
+  await scene.create(Claim, "apps/one", { ...photos, additionalConfig: { bucketOwner } });
+  const uid = scene.holder("apps/one")?.user_id ?? "";
+  return {
+    ...scene,
+    mayWrite: () => scene.data.users.get(uid)?.op_mask.includes("write") === true,
+    retain: () =>
+      scene.kube.mergePatch(
+        ObjectBucket,
+        { name: "obc-apps-one" },
+        { spec: { reclaimPolicy: "Retain" } },
+      ),
+    reasons: () => scene.world.eventsAbout(Claim).map(({ reason }) => reason),
+  };
 }
 
 describe("the purge of a large bucket", () => {
@@ -68,7 +86,9 @@ describe("the purge of a large bucket", () => {
     const rgw = makeLarge(world, -10);
     await remove(Claim, "apps/one");
 
-    expect(await pass(Claim, "apps/one")).toMatch(/^Deleting: Bucket photos is still growing/);
+    expect(await pass(Claim, "apps/one")).toMatch(
+      /^Deleting: Bucket photos is still growing.* RGW may already be deleting its objects/,
+    );
     expect(rgw.purges).toBe(1);
   });
 
@@ -85,14 +105,16 @@ describe("the purge of a large bucket", () => {
   });
 
   test("spares another bucket that gets its name between two counts", async () => {
-    const { world, remove, data } = await withClaim();
+    const { world, remove, pass, data } = await withClaim();
     const rgw = makeLarge(world);
     world.clock.after(1000, () => {
       for (const [path, bucket] of data.buckets)
         data.buckets.set(path, { ...bucket, owner: "ann", marker: "another" });
     });
 
-    expect([await remove(Claim, "apps/one"), rgw.purges]).toEqual(["gone", 0]);
+    await remove(Claim, "apps/one");
+
+    expect([await pass(Claim, "apps/one"), rgw.purges]).toEqual(["gone", 0]);
   });
 
   test("is progress for a forced account, too", async () => {
@@ -123,4 +145,97 @@ describe("the purge of a large bucket", () => {
       { code: "PurgingBucket", severity: "progress" },
     ]);
   });
+});
+
+describe("the claim's own user", () => {
+  test("cannot delay the purge by uploads", async () => {
+    const { world, remove, data, mayWrite } = await withClaim();
+    world.ceph.intercept(({ prefix }) => {
+      const bucket = data.buckets.get("photos");
+      if (prefix === "rgw bucket get" && bucket !== undefined && mayWrite())
+        data.buckets.set("photos", { ...bucket, objects: bucket.objects + 1000 });
+    });
+
+    expect([await remove(Claim, "apps/one"), data.buckets.size]).toEqual(["gone", 0]);
+  });
+
+  test("cannot write during a purge of several passes, but can tell an old RGW's lock", async () => {
+    const { world, remove, pass, data, mayWrite } = await withClaim(withOldAdminApi);
+    const rgw = makeLarge(world);
+
+    expect([await remove(Claim, "apps/one"), mayWrite()]).toEqual([
+      expect.stringMatching(purging),
+      false,
+    ]);
+    rgw.isPurging = false;
+    expect([await pass(Claim, "apps/one"), rgw.purges]).toEqual([
+      expect.stringMatching(purging),
+      2,
+    ]);
+
+    data.buckets.delete("photos");
+    expect(await pass(Claim, "apps/one")).toBe("gone");
+  });
+
+  test("can write again while another claim holds up the deletion", async () => {
+    const { world, create, remove, pass, mayWrite } = await withClaim();
+    makeLarge(world, 0);
+    await remove(Claim, "apps/one");
+    await create(Claim, "apps/guest", { storageClassName: "shared" });
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^ObjectHasDependents/);
+    expect(mayWrite()).toBe(true);
+  });
+});
+
+describe("a Retain after the purge was sent", () => {
+  test("preserves nothing while RGW deletes, and gives the access back once it has stopped", async () => {
+    const { world, create, remove, pass, retain, reasons, mayWrite } = await withClaim();
+    const rgw = makeLarge(world);
+    await remove(Claim, "apps/one");
+    await retain();
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^PurgingBucket: .* may still be deleting/);
+    expect(reasons()).not.toContain("Preserved");
+
+    rgw.isPurging = false;
+    expect([await pass(Claim, "apps/one"), rgw.purges]).toEqual(["gone", 1]);
+    expect(reasons()).toContain("Preserved");
+    expect(await create(Claim, "apps/heir", photos)).toMatch(/^ReconcileSucceeded/);
+    expect(mayWrite()).toBe(true);
+  });
+
+  test("preserves nothing while inactive placement groups may hold the purge up", async () => {
+    const { world, kube, remove, pass, retain } = await withClaim();
+    makeLarge(world, 0);
+    await remove(Claim, "apps/one");
+    await kube.mergePatch(Deployment, keyOf("rook-ceph-osd-0"), { spec: { replicas: 0 } });
+    await world.clock.advance(120_000);
+    await retain();
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^PurgingBucket: .* may still be deleting/);
+  });
+
+  test("warns a bucketOwner, who has kept its rights", async () => {
+    const { world, remove, pass, retain, reasons, mayWrite } = await withClaim(undefined, "ann");
+    makeLarge(world);
+    expect([await remove(Claim, "apps/one"), mayWrite()]).toEqual([
+      expect.stringMatching(purging),
+      true,
+    ]);
+    await retain();
+
+    expect(await pass(Claim, "apps/one")).toBe("gone");
+    expect(reasons()).toContain("PurgeMayRun");
+    expect(reasons()).not.toContain("Preserved");
+  });
+});
+
+test("a Retain in time preserves the bucket of a bucketOwner whose clients write", async () => {
+  const { world, remove, retain, reasons } = await withClaim(undefined, "ann");
+  makeLarge(world, -10).isPurging = true;
+  await retain();
+
+  expect(await remove(Claim, "apps/one")).toBe("gone");
+  expect(reasons()).toContain("Preserved");
 });

@@ -28,10 +28,14 @@ export const purgeReasons = {
   },
 } as const satisfies Meanings;
 
-/** What a purge needs from its pass. */
-export interface Purger extends ReachedStore {
+/** A pass that has reached a store. */
+export interface StorePass extends ReachedStore {
   readonly world: ChildWorld;
   readonly act: Act;
+}
+
+/** What a purge needs from its pass. */
+export interface Purger extends StorePass {
   readonly permit: Permit;
 }
 
@@ -39,7 +43,7 @@ export interface Purger extends ReachedStore {
 const fewObjects = 100;
 
 /** The time in which a running purge lowers the count, also on slow disks. */
-const sampleMs = 3000;
+export const sampleMs = 3000;
 
 /**
  * Deletes the bucket at `path` with its objects, whatever locks they have. `bucket` is from this
@@ -60,11 +64,7 @@ export async function ensurePurge(
 ): Promise<StepOutcome<"PurgingBucket" | "Deleting">> {
   const { act, permit, gateway } = purger;
   const before = versionsAndUploadsIn(bucket);
-  const countAgain = async () => {
-    const found = await getBucket(permit, gateway, path);
-    // once a purge has ended, anybody can create a bucket of the same name
-    return found?.marker === bucket.marker ? versionsAndUploadsIn(found) : 0;
-  };
+  const countAgain = async () => (await countOf(purger, path, bucket)) ?? 0;
   const progress = (left: number) =>
     waiting(
       "PurgingBucket",
@@ -95,8 +95,29 @@ export async function ensurePurge(
   }
 }
 
+/**
+ * Whether no purge is at work in the bucket at `path`: its count stands still, and no inactive PG
+ * could hold one up. `bucket` is from this pass. Pauses between two counts.
+ */
+export async function isAtRest(pass: StorePass, path: string, bucket: RgwBucket): Promise<boolean> {
+  if ((await inactivePools(pass)).length > 0) return false;
+  await pass.act.pause(sampleMs);
+  return (await countOf(pass, path, bucket)) === versionsAndUploadsIn(bucket);
+}
+
+/** The present count of the bucket; undefined if it is gone. */
+async function countOf(
+  { act, gateway }: StorePass,
+  path: string,
+  bucket: RgwBucket,
+): Promise<number | undefined> {
+  const found = await getBucket(act.ceph, gateway, path);
+  // once a purge has ended, anybody can create a bucket of the same name
+  return found?.marker === bucket.marker ? versionsAndUploadsIn(found) : undefined;
+}
+
 /** The store's pools that have inactive PGs. Full pools do not count: a purge is their remedy. */
-async function inactivePools({ world, act, store }: Purger): Promise<readonly string[]> {
+async function inactivePools({ world, act, store }: StorePass): Promise<readonly string[]> {
   const facts = await observeHealth(act.ceph, world.ceph.status, world.now);
   const faults = healthFaults(facts, await poolsOfStore(act.kube, store));
   return faults.find(({ code }) => code === "inactive")?.pools ?? [];

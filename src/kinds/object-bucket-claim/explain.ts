@@ -17,6 +17,8 @@ export type ClaimFact =
       readonly bucket: string;
       readonly handOver: string;
     }
+  /** `keptTooLate`: of the claim's own user; `mayBePurged`: of a `bucketOwner`. */
+  | { readonly type: "uploadsStopped" | "keptTooLate" | "mayBePurged"; readonly bucket: string }
   | { readonly type: "bucketMissing"; readonly bucket: string }
   | { readonly type: "bucketLost"; readonly bucket: string; readonly store: string }
   | { readonly type: "sharedBucketReplaced"; readonly bucket: string }
@@ -66,6 +68,12 @@ export function explainClaim(fact: ClaimFact): string {
       return `have an administrator set spec.reclaimPolicy of ObjectBucket ${fact.name} to Retain`;
     case "awaitsSharers":
       return `wait for the other claims, or ${explainClaim({ ...fact, type: "wayToRetain" })}`;
+    case "uploadsStopped":
+      return `The claim's user can no longer write to bucket ${fact.bucket}, which the operator deletes next`;
+    case "keptTooLate":
+      return `Bucket ${fact.bucket} is now to stay, but RGW may still be deleting its objects for an earlier request; only a restart of all RGWs stops that. The claim waits, and its keys can still read`;
+    case "mayBePurged":
+      return `The operator does not delete bucket ${fact.bucket} now, but cannot tell whether RGW is doing so. If the reclaim policy was Delete after the claim's deletion, restart all RGWs to save the remaining objects`;
     case "bucketTaken":
       return `Bucket ${fact.bucket} belongs to another claim or user; create the claim with another spec.bucketName, or with spec.generateBucketName`;
     case "bucketMissing":

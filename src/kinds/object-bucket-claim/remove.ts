@@ -30,7 +30,7 @@ import {
 import { isForced } from "../../reconcile/deletion/is-forced.ts";
 import { findHandout } from "../../reconcile/hand-out.ts";
 import type { Holding } from "../../reconcile/kind-definition.ts";
-import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
+import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone } from "../../reconcile/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
@@ -40,9 +40,11 @@ import { bucketsOf, ensureMark, revokeKeys } from "../../rgw/store-users.ts";
 import { withoutFinalizer } from "../../runtime/index.ts";
 import { asUser, changeSharedPolicy } from "./bucket.ts";
 import { explainClaim } from "./explain.ts";
+import { keepBucket } from "./keep-bucket.ts";
 import { type BoundBucket, isOwnUser, ownershipOfBucket } from "./ownership.ts";
 import { withoutAccess } from "./policy.ts";
 import type { Bound, Source } from "./source.ts";
+import { mayUpload, resumeUploads, stopUploads } from "./uploads.ts";
 import { withKnownLock } from "./versioning.ts";
 
 /** Deletes the bucket if the gate allows it, and takes the claim's access away. */
@@ -116,9 +118,18 @@ async function deleteBucket(
     contents: () => otherClaimsOf(act, source, bound, bucket),
     isForced: isForced(claim),
   });
-  if (permit.state !== "permitted") return leaveOrWait(act, permit);
-  const purger = { ...reached, world, act, permit };
-  return deleteUnlessLocked(purger, { bucket, uid: bound.user }, wayToKeep);
+  const pass = { ...reached, world, act };
+  const own =
+    bound.isGenerated && user !== undefined && isOwnUser(claim, bound, user) ? user : undefined;
+  if (permit.state !== "permitted") return keepBucket(pass, { bound, bucket, own }, permit);
+  // a bucket with object lock gets no purge, and its user may have to delete a late version
+  if (own !== undefined && mayUpload(own) && bucket.object_lock_enabled === false) {
+    await stopUploads(act.ceph, reached.gateway, own);
+    // the next pass asks the gate about what the user has done until now
+    const message = explainClaim({ type: "uploadsStopped", bucket: source.bucket });
+    return waiting("Deleting", message, recheck.change);
+  }
+  return deleteUnlessLocked({ ...pass, permit }, { bucket, uid: bound.user }, wayToKeep);
 }
 
 /**
@@ -182,6 +193,8 @@ export async function retireUser(
   if (permit.state !== "permitted") return void leaveOrWait(act, permit);
   if (!hasBucket) return removeUser(permit, gateway, uid);
   await revokeKeys(permit, reached, { uid, keys: keysOf(user) });
+  // the next claim of the bucket gets this user
+  await resumeUploads(act.ceph, gateway, user);
   await ensureMark(act.ceph, gateway, user, namespaceMark(claim));
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { lockFor } from "../../../test/support/object-lock.ts";
+import { lockFor, showingBuckets, withOldAdminApi } from "../../../test/support/object-lock.ts";
 import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import {
@@ -41,19 +41,6 @@ async function createScene(reroute?: (ceph: Ceph) => Ceph) {
     },
   };
 }
-
-/** Lets the admin API show each bucket with these fields. */
-function showingBuckets(fields: object): (ceph: Ceph) => Ceph {
-  return (ceph) => ({
-    ...ceph,
-    command: async <T>(...[command, options]: Parameters<Ceph["command"]>) => {
-      const answer = await ceph.command<T>(command, options);
-      return command.prefix === "rgw bucket get" ? { ...answer, ...fields } : answer;
-    },
-  });
-}
-
-const withOldAdminApi = showingBuckets({ object_lock_enabled: undefined });
 
 describe("the keys for versioning and object lock", () => {
   const problemsOf = async (config: object) => {

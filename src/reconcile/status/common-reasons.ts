@@ -116,6 +116,12 @@ export const commonEvents = {
     meaning: "something in Ceph outlives its deleted object; the message says why",
     helps: "see the message",
   },
+  PurgeMayRun: {
+    type: "Warning",
+    meaning:
+      "a deleted claim leaves the bucket of a `bucketOwner`, but RGW may still be deleting it for an earlier reclaim policy",
+    helps: "if that policy was Delete, restart all RGWs; otherwise nothing",
+  },
   PoolLost: {
     type: "Warning",
     meaning:

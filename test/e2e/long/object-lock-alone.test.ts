@@ -11,7 +11,7 @@ import { askGateway, type GatewayRequest, refusalCode } from "../../../src/ceph/
 import { parseXml, textOf } from "../../../src/ceph/gateway/xml.ts";
 import { permitted } from "../../../src/ceph/permit.ts";
 import { systemClock } from "../../../src/kube/index.ts";
-import { lockFor } from "../../support/object-lock.ts";
+import { lockFor, withOldAdminApi } from "../../support/object-lock.ts";
 import { bucketClass } from "../../support/store-objects.ts";
 import { claimOf, createScene, ready } from "../support/claims-alone.ts";
 import { installPackage } from "../support/install-package.ts";
@@ -170,6 +170,36 @@ describe.each([
     expect((await getBucket(ceph, gateway, "purged"))?.usage["rgw.main"]?.num_objects).toBe(2);
     await purgeBucket(permitted(ceph), gateway, "purged");
     expect(await getBucket(ceph, gateway, "purged")).toBeUndefined();
+  });
+
+  test("lets its user only read from its purge on, and gives the access back to a late Retain", async () => {
+    let isPurgeLost = true;
+    const command: Ceph["command"] = (request, options) =>
+      request.prefix === "rgw bucket rm" && isPurgeLost
+        ? Promise.reject(new CephError("timedOut", request.prefix, "the request was lost"))
+        : alone.ceph.command(request, options);
+    const ceph = withOldAdminApi({ ...alone.ceph, command });
+    const { kube, create, remove, pass, clientOf } = await createScene({ ...alone, ceph });
+    await create(Claim, "apps/busy", claimOf("busy"));
+    const client = await clientOf("apps/busy");
+    expect(await client("PUT", "/busy/first", "text")).toBe("");
+
+    await remove(Claim, "apps/busy");
+
+    expect(await client("PUT", "/busy/second", "text")).toBe("AccessDenied");
+    expect(await client("GET", "/busy/first")).toBe("text");
+    // the gate has permitted another purge, so the user could still ask for the lock
+    expect(await pass(Claim, "apps/busy")).toMatch(/^Deleting: .* shows no progress/);
+
+    const retained = { spec: { reclaimPolicy: "Retain" } };
+    await kube.mergePatch(ObjectBucket, { name: "obc-apps-busy" }, retained);
+    expect(await pass(Claim, "apps/busy")).toBe("gone");
+    expect(await create(Claim, "apps/next", claimOf("busy"))).toBe(ready);
+    expect(await (await clientOf("apps/next"))("PUT", "/busy/second", "text")).toBe("");
+
+    isPurgeLost = false;
+    expect(await remove(Claim, "apps/next")).toBe("gone");
+    expect(await getBucket(alone.ceph, alone.gateway, "busy")).toBeUndefined();
   });
 
   test("gets one purge, which goes on after its timeout, and shows the objects left", async () => {

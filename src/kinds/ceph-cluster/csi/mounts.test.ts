@@ -101,7 +101,12 @@ test("a node that is not Ready keeps the user only if it has volumes of Ceph", (
     node("other", "Unknown", ["kubernetes.io/csi/disk.example.com^1"]),
   ];
   const holdWith = (...more: Node[]) =>
-    mountHold(user, { sessions: [], quorumAgeMs: 60_000, absentMons: [], nodes: [...nodes, ...more] });
+    mountHold(user, {
+      sessions: [],
+      quorumAgeMs: 60_000,
+      absentMons: [],
+      nodes: [...nodes, ...more],
+    });
 
   expect(holdWith()).toBeUndefined();
   expect(holdWith(node("cut-off", "Unknown", ofCeph))).toEqual({
@@ -111,7 +116,9 @@ test("a node that is not Ready keeps the user only if it has volumes of Ceph", (
 });
 
 test("just after an election, the user stays although no mount has reconnected yet", () => {
-  expect(mountHold(user, { sessions: [], quorumAgeMs: 0, absentMons: [], nodes: [] })).toMatchObject({
+  expect(
+    mountHold(user, { sessions: [], quorumAgeMs: 0, absentMons: [], nodes: [] }),
+  ).toMatchObject({
     type: "youngQuorum",
   });
 });

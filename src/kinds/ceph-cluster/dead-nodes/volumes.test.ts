@@ -60,7 +60,11 @@ describe("a foreign volume", () => {
 describe("a Pod with readOnly", () => {
   const csi = { driver: "other", volumeHandle: "films" };
   const disk = { csi, accessModes: ["ReadWriteOnce"] };
-  const inTree = (source: object) => ({ csi: undefined, accessModes: ["ReadWriteOnce"], ...source });
+  const inTree = (source: object) => ({
+    csi: undefined,
+    accessModes: ["ReadWriteOnce"],
+    ...source,
+  });
   const bySource = { ...writer, volumes: [claim(true)] };
   const holds = (spec: object, ofVolume: object) =>
     unfencedWith([spec], ofVolume).includes("shop/films");
@@ -68,8 +72,16 @@ describe("a Pod with readOnly", () => {
   test.each<[string, object, object]>([
     ["a CSI driver's disk, although in its mounts", reader, disk],
     ["a CSI driver's disk, although in its source", bySource, disk],
-    ["a disk with a mode for writers", reader, { csi, accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }],
-    ["a raw disk for many nodes", bySource, { csi, accessModes: ["ReadWriteMany"], volumeMode: "Block" }],
+    [
+      "a disk with a mode for writers",
+      reader,
+      { csi, accessModes: ["ReadWriteOnce", "ReadOnlyMany"] },
+    ],
+    [
+      "a raw disk for many nodes",
+      bySource,
+      { csi, accessModes: ["ReadWriteMany"], volumeMode: "Block" },
+    ],
     ["an iSCSI disk, if only in its mounts", reader, inTree({ iscsi: {} })],
   ])("holds the fence with %s", (_, spec, ofVolume) => {
     expect(holds(spec, ofVolume)).toBe(true);

@@ -230,6 +230,8 @@ function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): 
       state.entities.has(`osd.${osd.id}`) &&
       hasMonInZone(state, osd) &&
       hasBooted(state, osd, pod, now);
+    // the mons ignore the reports of its failure, as if no other OSD were left to send any
+    if (osd.up && pod === undefined && state.osdFlags.has("nodown")) continue;
     // a new Pod: the OSD was down in between, even if unobserved
     if (osd.up && (!up || pod?.uid !== osd.pod)) goDown(state, osd, now);
     if (pod !== undefined && up) {

@@ -1,5 +1,8 @@
+import type { LimitRange, Pod, ResourceQuota } from "../../kube/kinds.ts";
 import type { ObjectKey } from "../../kube/object.ts";
 import { familyOf, type IpFamily } from "../../kube/objects/ip-family.ts";
+import { limitViolation, withDefaultResources } from "./limit-ranges.ts";
+import { quotaViolation } from "./quotas.ts";
 import { forbiddenAs, refusedAs } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
 import { causesOf } from "./rules/rules.ts";
@@ -21,6 +24,8 @@ export interface AdmissionContext {
    * invents missing objects.
    */
   readonly isThere: (resource: string, key: ObjectKey) => boolean;
+  /** The objects of such a resource in a namespace. */
+  readonly objectsIn: (resource: string, namespace: string | undefined) => readonly SimObject[];
 }
 
 /**
@@ -36,7 +41,7 @@ export function admit(
   context: AdmissionContext,
 ): SimObject {
   if (resource.isCustom) return admitCustom(resource, next, before);
-  if (resource.kind === "Pod" && before === undefined) admitPod(resource, next, context.isThere);
+  if (resource.kind === "Pod" && before === undefined) return admitNewPod(resource, next, context);
   const draft = filledIn(resource, next, before);
   refuse(resource, draft, causesOf(resource, draft, before));
   if (resource.kind === "Service" && before === undefined)
@@ -215,6 +220,27 @@ function checkDefinition(resource: SimResource, draft: Draft): void {
     ]);
 }
 
+/** A Pod is validated with the defaults of LimitRanges, and the quotas come last. */
+function admitNewPod(
+  resource: SimResource,
+  given: SimObject,
+  { isThere, objectsIn }: AdmissionContext,
+): SimObject {
+  admitPod(resource, given, isThere);
+  const { namespace, name = "" } = given.metadata;
+  const ranges = objectsIn("v1/limitranges", namespace) as readonly LimitRange[];
+  const pod = withDefaultResources(given, ranges);
+  const draft = pod as SimObject;
+  refuse(resource, draft, causesOf(resource, draft, undefined));
+  const quotas = objectsIn("v1/resourcequotas", namespace) as readonly ResourceQuota[];
+  const [ofQuota] = quotas.flatMap(
+    (quota) => quotaViolation(pod, quota, objectsIn("v1/pods", namespace) as readonly Pod[]) ?? [],
+  );
+  const why = limitViolation(pod, ranges) ?? ofQuota;
+  if (why !== undefined) throw forbiddenAs(resource, name, why);
+  return draft;
+}
+
 /** The built-in priority classes. */
 const ownPriorityClasses: readonly string[] = ["system-cluster-critical", "system-node-critical"];
 
@@ -224,7 +250,7 @@ const ownPriorityClasses: readonly string[] = ["system-cluster-critical", "syste
  *
  * @throws KubeError `forbidden`
  */
-export function admitPod(
+function admitPod(
   resource: SimResource,
   pod: SimObject,
   isThere: (resource: string, key: ObjectKey) => boolean,

@@ -89,6 +89,10 @@ export function createStoreCore(options: KubeStoreOptions): StoreCore {
       freeClusterIp: clusterIps(isTaken),
       isTaken,
       isThere: (id, key) => !strict || collections.get(id)?.objects.has(idOf(key)) === true,
+      objectsIn: (id, namespace) =>
+        [...(collections.get(id)?.objects.values() ?? [])]
+          .map(({ object }) => object)
+          .filter(({ metadata }) => metadata.namespace === namespace),
     },
     listeners: new Set(),
     version: 100,

@@ -25,7 +25,8 @@ export function podMaker(
       store.create(PodKind, faults.mutated(pod));
       return undefined;
     } catch (error) {
-      if (isKubeError(error, "forbidden", "invalid", "alreadyExists")) return error.message;
+      if (isKubeError(error, "forbidden", "invalid", "alreadyExists", "serverError"))
+        return error.message;
       throw error;
     }
   };

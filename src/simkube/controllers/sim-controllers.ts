@@ -1,7 +1,14 @@
 import type { Clock } from "../../kube/clock.ts";
-import { Node, PersistentVolumeClaim, Pod, PodDisruptionBudget } from "../../kube/kinds.ts";
+import {
+  Node,
+  PersistentVolumeClaim,
+  Pod,
+  PodDisruptionBudget,
+  ResourceQuota,
+} from "../../kube/kinds.ts";
 import type { ObjectKey } from "../../kube/object.ts";
 import type { Change } from "../api/change-log.ts";
+import { quotaStatus } from "../api/quotas.ts";
 import type { SimResource } from "../api/resources.ts";
 import type { KubeStore } from "../api/store.ts";
 import { type Agenda, createAgenda } from "./agenda.ts";
@@ -34,8 +41,9 @@ export interface SimControllersOptions {
 /**
  * The controllers and kubelets of a simulated cluster, driven by changes of the store and by the
  * clock: Deployments with their ReplicaSets, StatefulSets, Jobs, scheduling, the lifecycle of Pods
- * and nodes, disruption budgets, Namespaces, and garbage collection. Not simulated: completions and
- * parallelism of Jobs, resources, quotas, preemption, probes, init containers, endpoints and
+ * and nodes, disruption budgets, Namespaces, and garbage collection. ResourceQuotas without scopes
+ * limit the number of Pods, their CPU and their memory. Not simulated: other quotas, completions and
+ * parallelism of Jobs, the room on nodes, preemption, probes, init containers, endpoints and
  * networks, storage classes, DaemonSets, CronJobs, autoscaling, service accounts except the
  * `default` of each namespace, tokens, and the speed of real controllers. StatefulSets ignore
  * `podManagementPolicy`, `minReadySeconds`, `maxUnavailable`, `ordinals` and `whenScaled`, and a
@@ -163,6 +171,8 @@ function react(parts: Parts, resource: SimResource, { type, object, before }: Ch
       return isThere ? workloads.markStatefulSet(object) : markGarbage();
     case "PodDisruptionBudget":
       return isThere ? markBudgets(parts, object.metadata.namespace ?? "") : undefined;
+    case "ResourceQuota":
+      return markQuotas(parts, object.metadata.namespace ?? "");
     case "PersistentVolumeClaim":
       if (isThere) agenda.markObject(PersistentVolumeClaim, object, (now) => keepClaim(parts, now));
       return parts.desk.markPending();
@@ -186,6 +196,7 @@ function onPod(parts: Parts, pod: Pod, isThere: boolean): void {
   parts.desk.see(pod, isThere);
   parts.workloads.markOwner(pod);
   markBudgets(parts, pod.metadata.namespace ?? "");
+  markQuotas(parts, pod.metadata.namespace ?? "");
   const name = pod.spec?.nodeName;
   if (!isThere && name && isOutOfService(parts.store.get(Node, { name })))
     parts.power.podHasGone(name);
@@ -222,5 +233,12 @@ function markBudgets({ store, agenda }: Parts, namespace: string): void {
     const pods = store.list(Pod, namespace);
     for (const budget of store.list(PodDisruptionBudget, namespace))
       reconcileBudget(store, budget, pods);
+  });
+}
+
+function markQuotas({ store, agenda }: Parts, namespace: string): void {
+  agenda.mark(`quotas ${namespace}`, () => {
+    for (const quota of store.list(ResourceQuota, namespace))
+      store.setStatus(ResourceQuota, quota, quotaStatus(quota, store.list(Pod, namespace)));
   });
 }

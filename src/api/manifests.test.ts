@@ -251,6 +251,8 @@ describe("the operator's permissions", () => {
     ["/nodes", "list watch"],
     // create: only in dry runs, before a daemon is stopped
     ["/pods", "create list patch watch"],
+    ["/limitranges", "list"],
+    ["/resourcequotas", "list"],
     ["/events", "create get list patch"],
     ["coordination.k8s.io/leases", "create get update"],
     ["/persistentvolumes", "list"],

@@ -14,6 +14,8 @@ export interface DaemonType {
   readonly app: string;
   /** Its place in an update: daemons update after all daemons of lower turns. */
   readonly updateTurn: number;
+  /** Set if its image is not that of `cephVersion`. */
+  readonly hasOwnImage?: true;
   /** Labels that select one daemon, in addition to `app` and `rook_cluster`; they never change. */
   readonly selector: (id: string, namespace: string) => Readonly<Record<string, string>>;
   /** Its Ceph user, such as `client.rgw.store.a`; if absent, it follows the pattern `mon.a`. */

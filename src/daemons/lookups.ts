@@ -3,7 +3,7 @@
 // `World` does. Results are in the order of the list.
 
 import type { OsdMapEntry } from "../ceph/commands/osd.ts";
-import type { KubeObject, Node, Stored } from "../kube/index.ts";
+import type { Deployment, KubeObject, Node, Stored } from "../kube/index.ts";
 import { hostnameOf } from "./pod/schedulable-nodes.ts";
 
 /**
@@ -69,4 +69,15 @@ export function belongingTo<T extends KubeObject>(
   { metadata: { uid } }: Stored<KubeObject>,
 ): readonly T[] {
   return (byOwner(objects).get(uid) ?? []).map(({ object }) => object as T);
+}
+
+/** The Pods that a Deployment's labels select. */
+export function selectedBy<T extends KubeObject>(pods: readonly T[], deployment: Deployment): T[] {
+  const wanted = Object.entries(deployment.spec?.selector.matchLabels ?? {});
+  const [fewest = []] = wanted
+    .map(([name, value]) => labelled(pods, name, value))
+    .sort((a, b) => a.length - b.length);
+  return fewest.filter(({ metadata }) =>
+    wanted.every(([name, value]) => metadata.labels?.[name] === value),
+  );
 }

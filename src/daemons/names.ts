@@ -33,6 +33,7 @@ export const apps = {
   mgr: "rook-ceph-mgr",
   osd: "rook-ceph-osd",
   prepare: "rook-ceph-osd-prepare",
+  version: "rook-ceph-detect-version",
 } as const;
 
 /** The operator's field manager for server-side apply. */

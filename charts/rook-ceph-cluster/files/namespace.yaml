@@ -79,6 +79,13 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - limitranges
+      - resourcequotas
+    verbs:
+      - list
+  - apiGroups:
+      - ""
+    resources:
       - events
     verbs:
       - create

@@ -5,8 +5,8 @@ import {
   type Pod,
   type Stored,
 } from "../../kube/index.ts";
-import { labelled, named } from "../lookups.ts";
-import { hasEnded } from "../pod/pods.ts";
+import { named, selectedBy } from "../lookups.ts";
+import { creationFailure, hasEnded } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
 import { advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
@@ -34,7 +34,7 @@ export function daemonTrouble(
   const [deployment] = named(seen.deployments, deploymentName);
   return deployment === undefined
     ? undefined
-    : deploymentTrouble(deployment, podsOf(seen, deployment), { ...seen, fields });
+    : deploymentTrouble(deployment, selectedBy(seen.pods, deployment), { ...seen, fields });
 }
 
 /**
@@ -46,14 +46,8 @@ export function deploymentTrouble(
   pods: readonly Stored<Pod>[],
   around: Omit<Surroundings, "warning"> & { readonly warnings?: Warnings },
 ): Trouble | undefined {
-  const refused = deployment.status?.conditions?.find(
-    (c) => c.type === "ReplicaFailure" && c.status === "True",
-  );
-  if (refused !== undefined)
-    return creationTrouble(
-      refused.message ?? "",
-      refused.lastTransitionTime ? Date.parse(refused.lastTransitionTime) : undefined,
-    );
+  const refused = creationFailure(deployment);
+  if (refused !== undefined) return creationTrouble(refused.message, refused.since);
   const scaled = scaledDown(deployment);
   if (scaled !== undefined) return scaleTrouble(deployment, scaled);
   const here = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
@@ -88,14 +82,4 @@ function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Troub
       ),
     ],
   };
-}
-
-function podsOf({ pods }: Seen, deployment: Deployment): Stored<Pod>[] {
-  const wanted = Object.entries(deployment.spec?.selector.matchLabels ?? {});
-  const [fewest = []] = wanted
-    .map(([name, value]) => labelled(pods, name, value))
-    .sort((a, b) => a.length - b.length);
-  return fewest.filter(({ metadata }) =>
-    wanted.every(([name, value]) => metadata.labels?.[name] === value),
-  );
 }

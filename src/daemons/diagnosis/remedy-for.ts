@@ -1,4 +1,11 @@
 /**
+ * The refusals of a Pod that a LimitRange causes. Its defaults can also make a Pod invalid whose
+ * template is valid, for example with a limit below the template's request.
+ */
+export const limitRangeRefusal =
+  /(maximum|minimum) .* usage|request ratio|LimitRange|Pod "[^"]*" is invalid: .*\.resources\./i;
+
+/**
  * Remedies for objects that the API server refuses to create or change, by the text of the refusal.
  */
 export const knownRefusals: readonly (readonly [words: RegExp, help: string])[] = [
@@ -23,10 +30,7 @@ export const knownRefusals: readonly (readonly [words: RegExp, help: string])[] 
     /violates PodSecurity/,
     "allow privileged Pods in the namespace: label it pod-security.kubernetes.io/enforce=privileged",
   ],
-  [
-    /(maximum|minimum) .* usage|LimitRange/i,
-    "change the namespace's LimitRange, or the resources in the spec",
-  ],
+  [limitRangeRefusal, "change the namespace's LimitRange, or the resources in the spec"],
   [/spec\.selector: .*immutable/, "delete this Deployment; the operator creates it again"],
   [/failed calling webhook/, "repair that webhook, or exempt the namespace from it"],
   [/admission webhook|admission ?policy/i, "change that policy, or exempt the namespace from it"],

@@ -14,3 +14,13 @@ export function daemonContainer(object: Deployment | Job | Pod): Container | und
   const type = object.metadata.labels?.["ceph_daemon_type"];
   return containers.find((each) => each.name === type || isJobContainer(each)) ?? containers[0];
 }
+
+/**
+ * Since when the container of a Pod's daemon runs, in milliseconds since 1970; undefined if it does
+ * not, whatever its sidecars do.
+ */
+export function daemonRunsSince(pod: Pod): number | undefined {
+  const own = daemonContainer(pod)?.name;
+  const { running } = pod.status?.containerStatuses?.find(({ name }) => name === own)?.state ?? {};
+  return running === undefined ? undefined : Date.parse(running.startedAt ?? "");
+}

@@ -1,4 +1,5 @@
 import type { Deployment, Job, Pod } from "../../kube/index.ts";
+import { selectedBy } from "../lookups.ts";
 import { fieldManager } from "../names.ts";
 
 /** Whether the Pod is ready; a Pod that is being deleted is not. */
@@ -94,6 +95,29 @@ export function hasOnlyNewPods({ metadata, status }: Deployment): boolean {
     (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) &&
     (status?.replicas ?? 0) === (status?.updatedReplicas ?? 0)
   );
+}
+
+/** The Pods of a Deployment that have not ended and are not being deleted. */
+export function presentPods<T extends Pod>(
+  pods: readonly T[],
+  deployment: Deployment | undefined,
+): T[] {
+  return (deployment === undefined ? [] : selectedBy(pods, deployment)).filter(
+    (pod) => pod.metadata.deletionTimestamp === undefined && !hasEnded(pod),
+  );
+}
+
+/**
+ * The answer with which the API server refuses to create a Deployment's Pod, and since when;
+ * undefined if it does not.
+ */
+export function creationFailure({
+  status,
+}: Deployment): { readonly message: string; readonly since: number | undefined } | undefined {
+  const failure = status?.conditions?.find(
+    (c) => c.type === "ReplicaFailure" && c.status === "True",
+  );
+  return failure && { message: failure.message ?? "", since: timeOf(failure.lastTransitionTime) };
 }
 
 /** Whether the Deployment's Pods serve side by side, and Kubernetes replaces them one at a time. */

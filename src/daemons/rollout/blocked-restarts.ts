@@ -2,10 +2,10 @@ import type { Deployment, Named, Stored } from "../../kube/index.ts";
 import { unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
-import { selects } from "../pod/label-selector.ts";
-import { podRefusal, refusedPodTrouble } from "./pod-refusal.ts";
+import { refusedPodTrouble } from "./explain-refusal.ts";
+import { podRefusals } from "./pod-refusal.ts";
 import { restartBlockers } from "./restart-blockers.ts";
-import type { RolloutAct, RolloutWorld } from "./roll-out.ts";
+import type { RolloutAct, RolloutWorld } from "./world.ts";
 
 /**
  * For running daemons that all get the same change at once, without a roll-out: those whose new
@@ -13,7 +13,7 @@ import type { RolloutAct, RolloutWorld } from "./roll-out.ts";
  * Deployments by any name.
  */
 export async function blockedRestarts(
-  { context: { namespace }, pods }: Pick<RolloutWorld, "context" | "pods">,
+  world: Pick<RolloutWorld, "context" | "deployments" | "pods">,
   act: Pick<RolloutAct, "kube" | "live">,
   changes: ReadonlyMap<
     string,
@@ -22,14 +22,7 @@ export async function blockedRestarts(
   fields: SettingFields,
 ): Promise<ReadonlyMap<string, Trouble>> {
   const daemons = [...changes].map(([daemon, change]) => ({ daemon, ...change }));
-  const [first] = daemons;
-  if (first === undefined) return new Map();
-  const present = pods.find(({ metadata }) =>
-    selects(first.found?.spec?.selector, metadata.labels),
-  );
-  const why = await podRefusal(act.kube, first, present);
-  if (why !== undefined)
-    return new Map(daemons.map(({ daemon }) => [daemon, refusedPodTrouble(why, fields)]));
+  const refusals = await podRefusals(world, act, daemons, () => "the same change");
   const states = daemons.map(({ daemon }) => ({
     daemon,
     lacks: "template" as const,
@@ -37,10 +30,12 @@ export async function blockedRestarts(
     serves: true,
     isAwaited: false,
   }));
-  const blockers = [...(await restartBlockers(act, { namespace, pods, daemons, states }))];
-  return new Map(
-    blockers.flatMap(([daemon, { type, nodes }]) =>
+  const { namespace } = world.context;
+  const blockers = await restartBlockers(act, { namespace, pods: world.pods, daemons, states });
+  return new Map([
+    ...[...blockers].flatMap(([daemon, { type, nodes }]) =>
       type === "spec" ? [[daemon, unfitTrouble(nodes, fields)] as const] : [],
     ),
-  );
+    ...[...refusals].map(([daemon, why]) => [daemon, refusedPodTrouble(why, fields)] as const),
+  ]);
 }

@@ -6,15 +6,61 @@ const troubled = (what: string): Trouble => ({ what, since: undefined, help: "" 
 const runs = { lacks: "nothing", isBack: true, serves: true, isAwaited: true } as const;
 const differs = { ...runs, lacks: "template" } as const;
 const away = { isBack: false, serves: false } as const;
-const nothing = { make: [], relabel: [], cure: [], awaited: [], candidates: [], last: [] };
+const nothing = {
+  make: [],
+  relabel: [],
+  cure: [],
+  awaited: [],
+  candidates: [],
+  last: [],
+  relief: [],
+};
 
 const dead = { ...differs, ...away, trouble: troubled("no device"), changeKey: "x" } as const;
 const unmissed = { ...dead, isAwaited: false } as const;
 const like = { changeKey: "x" } as const;
+/** Ceph reports it up, although its container does not run. */
+const halted = { ...dead, serves: true, isHalted: true } as const;
+const starved = { ...runs, ...away, trouble: troubled("no Pod"), lacksQuota: true } as const;
 
 describe("what a roll-out does with its daemons", () => {
   test.each<[string, Omit<DaemonState, "daemon">[], Partial<ReturnType<typeof decideRollout>>]>([
     ["nothing if all are as wanted", [runs, runs], {}],
+    [
+      "changes one of those that are halted, although Ceph reports them up",
+      [halted, halted],
+      { cure: ["a"], awaited: ["a"], candidates: ["b"] },
+    ],
+    [
+      "changes no other halted one until the first stays running",
+      [{ ...halted, lacks: "nothing" }, halted],
+      { awaited: ["a"], candidates: ["b"] },
+    ],
+    [
+      "changes all halted ones once the first stays running",
+      [{ ...runs, ...like, staysRunning: true }, halted, halted],
+      { cure: ["b", "c"], awaited: ["b", "c"] },
+    ],
+    [
+      "lets no halted one wait for a changed one that Ceph reports down",
+      [{ ...dead, lacks: "nothing" }, halted],
+      { cure: ["b"], awaited: ["a", "b"] },
+    ],
+    [
+      "leaves a halted one its Pod, if a new one could not start",
+      [{ ...halted, keepsPod: true }],
+      { candidates: ["a"] },
+    ],
+    [
+      "offers those that free the quota for which all others wait",
+      [starved, differs, { ...differs, freesQuota: true }],
+      { awaited: ["a"], candidates: ["b", "c"], relief: ["c"] },
+    ],
+    [
+      "offers none of those while another one is away",
+      [starved, { ...runs, ...away }, { ...differs, freesQuota: true }],
+      { awaited: ["a", "b"], candidates: ["c"] },
+    ],
     [
       "stops those that differ, in their order",
       [runs, differs, differs],

@@ -28,6 +28,17 @@ export interface DaemonState {
   readonly isStuck?: boolean;
   /** Its Pod has something that a new one could not get, such as a decrypted device. */
   readonly keepsPod?: boolean;
+  /**
+   * Its container waits on a Ready node, as in a crash loop. Ceph may still report it up, if no
+   * other daemon is left to report it down.
+   */
+  readonly isHalted?: boolean;
+  /** Its container has run for longer than one in a crash loop does. */
+  readonly staysRunning?: boolean;
+  /** It has had no Pod for a while, because a ResourceQuota is used up. */
+  readonly lacksQuota?: boolean;
+  /** Its change frees a resource that such a daemon lacks. */
+  readonly freesQuota?: boolean;
   /** It is scaled to 0: it is not starting, and a change stops nothing. */
   readonly isStopped?: boolean;
   /**
@@ -56,6 +67,11 @@ export interface RolloutDecision {
   readonly candidates: readonly string[];
   /** Different, not running and not expected back: changed when no candidate can be stopped. */
   readonly last: readonly string[];
+  /**
+   * The candidates that need not wait for the awaited daemons, because those all wait for the quota
+   * that these candidates free.
+   */
+  readonly relief: readonly string[];
 }
 
 /** What the roll-out does with a daemon. */
@@ -146,9 +162,10 @@ export function decideRollout(
   daemons: readonly DaemonState[],
   options: RuleOptions = {},
 ): RolloutDecision {
+  const due = haltedToCure(daemons);
   const fated = daemons.map((state) => ({
     state,
-    fate: rules.find(({ holds }) => holds(state, options))?.fate,
+    fate: due.has(state) ? "cure" : rules.find(({ holds }) => holds(state, options))?.fate,
   }));
   const of = (...fates: readonly Fate[]) =>
     fated.flatMap(({ state, fate }) =>
@@ -165,6 +182,10 @@ export function decideRollout(
   const overdue = isStalled
     ? fated.flatMap(({ state, fate }) => (fate === "last" && isTroubled(state) ? state.daemon : []))
     : [];
+  const awaitQuota =
+    awaited.length > 0 &&
+    awaited.every(({ state }) => state.lacksQuota === true && isChanged(state));
+  const relief = fated.filter(({ state, fate }) => fate === "ask" && state.freesQuota === true);
   return {
     make: of("make"),
     relabel: of("relabel"),
@@ -172,7 +193,36 @@ export function decideRollout(
     awaited: awaited.map(({ state }) => state.daemon),
     candidates: first.length > 0 ? first : of("ask"),
     last: of("last").filter((daemon) => !overdue.includes(daemon)),
+    relief: awaitQuota ? relief.map(({ state }) => state.daemon) : [],
   };
+}
+
+/**
+ * The daemons that are changed at once although Ceph reports them up, because they do not run. Of
+ * those with the same change, one goes first, and the others follow once its container stays
+ * running.
+ */
+function haltedToCure(daemons: readonly DaemonState[]): ReadonlySet<DaemonState> {
+  const isCurable = (state: DaemonState) =>
+    differs(state) &&
+    state.serves &&
+    state.isHalted === true &&
+    state.keepsPod !== true &&
+    state.isRejected !== true;
+  if (!daemons.some(isCurable)) return new Set();
+  const due = groupsOf(daemons).flatMap((alike) => {
+    const halted = alike.filter(isCurable);
+    const before = alike.filter(isChanged);
+    if (before.some(({ staysRunning }) => staysRunning)) return halted;
+    // one that Ceph reports down has got the change at once, and may have a dead disk
+    return before.some(({ serves }) => serves) ? [] : halted.slice(0, 1);
+  });
+  return new Set(due);
+}
+
+/** Groups the daemons that get the same change. */
+export function groupsOf(daemons: readonly DaemonState[]): DaemonState[][] {
+  return [...Map.groupBy(daemons, ({ changeKey }) => changeKey).values()];
 }
 
 /** Whether it already has the change. */

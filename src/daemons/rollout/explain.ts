@@ -33,6 +33,8 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
         return `${sayUnfitNodes(nodes, fields)}, so it could not start again`;
       return `its node ${nodes.length === 0 ? `${hostname} is gone` : sayUnfitNodes(nodes, fields)}, so it could not start there again`;
     }
+    case "imageUntried":
+      return `its node ${reason.hostname} has not run the new image yet`;
     case "own":
       return sayOwn(reason.why);
   }

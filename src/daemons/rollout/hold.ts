@@ -28,6 +28,8 @@ export type HoldReason<Own> =
       readonly nodes: readonly UnfitNode[];
       readonly fields: FitFields;
     }
+  /** No Job has run its new image on its node. */
+  | { readonly type: "imageUntried"; readonly hostname: string }
   | { readonly type: "own"; readonly why: Own };
 
 /** A daemon with a pending change, and why it has to wait. */
@@ -36,4 +38,6 @@ export interface Held<Own> {
   readonly why: HoldReason<Own>;
   /** When to check again, if known. */
   readonly recheckAfterMs?: number;
+  /** The hold lasts until a user acts. */
+  readonly needsUser?: boolean;
 }

@@ -3,7 +3,9 @@ import type { DaemonType } from "../daemon-type.ts";
 import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
 import { named } from "../lookups.ts";
-import { isReady, isRolling, isSettled } from "../pod/pods.ts";
+import { daemonRunsSince } from "../pod/daemon-container.ts";
+import { creationFailure, isReady, isRolling, isSettled } from "../pod/pods.ts";
+import { exceededLimits, quotaUse } from "../pod/quota-use.ts";
 import { keepingUsersSecurity } from "../pod/users-security.ts";
 import type { DaemonState } from "./decide.ts";
 import { type Lack, lackOf } from "./lack.ts";
@@ -64,8 +66,25 @@ export interface DaemonFacts {
   readonly isStuck?: (daemon: string) => boolean;
   /** Whether its Pod has something that a new one could not get; false for all if absent. */
   readonly keepsPod?: (daemon: string) => boolean;
+  /** Whether its container waits on a Ready node; false for all if absent. */
+  readonly isHalted?: (daemon: string) => boolean;
   /** Daemons with the same key get the same change; one success proves it for all. */
   readonly changeKey?: (daemon: string) => string;
+}
+
+/** A container that has run for so many milliseconds is in no crash loop. */
+const steadyMs = 30_000;
+
+/**
+ * Milliseconds without a Pod after which a daemon counts as lacking quota. By then Ceph's reports
+ * show that it is down.
+ */
+const withoutPodMs = 60_000;
+
+/** The resources of a used-up quota that have long kept a Deployment from getting its Pod. */
+function lackedResources(found: Deployment | undefined, now: number): string[] {
+  const { message = "", since = now } = (found && creationFailure(found)) ?? {};
+  return now - since < withoutPodMs ? [] : exceededLimits(message).map(({ resource }) => resource);
 }
 
 /** The state of each daemon. `now` is in milliseconds since 1970. */
@@ -80,7 +99,8 @@ export function statesOf(
     pods.filter((each) => appOf(each) === type.app),
     ({ metadata }) => `${type.type}.${metadata.labels?.["ceph_daemon_id"] ?? ""}`,
   );
-  return daemons.map(({ daemon, lacks, found }) => {
+  const lacked = [...new Set(daemons.flatMap(({ found }) => lackedResources(found, now)))];
+  return daemons.map(({ daemon, lacks, wanted, found }) => {
     const known = {
       daemon,
       serves: serves(daemon),
@@ -110,8 +130,14 @@ export function statesOf(
     const trouble = isFine
       ? undefined
       : deploymentTrouble(found, judged, { now, fields: type.fields });
+    const useOf = ({ spec }: Deployment, resource: string) =>
+      quotaUse(spec?.template.spec, resource);
     return {
       ...known,
+      isHalted: trouble !== undefined && facts.isHalted?.(daemon) === true,
+      staysRunning: staying.some((pod) => now - (daemonRunsSince(pod) ?? now) >= steadyMs),
+      lacksQuota: !known.serves && lackedResources(found, now).length > 0,
+      freesQuota: lacked.some((resource) => useOf(wanted, resource) < useOf(found, resource)),
       isStopped: isScaledDown,
       lacks: asGiven?.has(daemon) === true ? "nothing" : lacks,
       isBack,

@@ -1,113 +1,232 @@
+// The API server accepts a Deployment without asking whether it would accept its Pods. So the
+// operator asks before a daemon loses its Pod, with dry runs that create nothing.
+
 import {
   Deployment,
-  type Kube,
+  type Kind,
+  type KubeObject,
+  LimitRange,
   missingRight,
   type Named,
   namespaceOf,
   Pod,
-  parseQuantity,
+  ResourceQuota,
   rejectionOf,
+  type Stored,
+  type StoredKube,
+  type StoredReader,
 } from "../../kube/index.ts";
-import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
-import type { SettingFields } from "../diagnosis/setting-fields.ts";
-import type { Trouble } from "../diagnosis/trouble.ts";
+import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
+import { mapSomeAtOnce } from "../in-portions.ts";
 import { applier } from "../names.ts";
+import { creationFailure, presentPods } from "../pod/pods.ts";
+import { amountOf, exceededLimits, quotaUse } from "../pod/quota-use.ts";
+import { type Replacement, type Shortage, shortagesOf } from "./fit-quotas.ts";
+import type { RolloutWorld } from "./world.ts";
+
+/** Why the API server would refuse the new Pod of a daemon. */
+export type PodRefusal =
+  /** `limitRanges`: the names of those that can be the cause of this answer. */
+  | { readonly type: "answer"; readonly message: string; readonly limitRanges: readonly string[] }
+  | ({ readonly type: "quota" } & Shortage)
+  /** The operator may not read the quotas, so daemons that need more restart one at a time. */
+  | { readonly type: "quotasUnknown"; readonly fitsAlone: true };
+
+/** A daemon's wanted and present Deployment. */
+export interface PodChange {
+  readonly daemon: string;
+  readonly wanted: Named<Deployment>;
+  readonly found: Stored<Deployment> | undefined;
+}
+
+type Seen = Pick<RolloutWorld, "deployments" | "pods"> & {
+  readonly context: { readonly namespace: string };
+};
+
+interface Clients {
+  readonly kube: Pick<StoredKube, "apply">;
+  readonly live: Pick<StoredReader, "list">;
+}
 
 /**
- * Why the API server would refuse the Pod of a wanted Deployment, which it accepts without such a
- * check: its PriorityClass does not exist, or a LimitRange, a quota or a policy forbids it.
- * `present` is the Pod that it replaces. Undefined if the API server would accept it, or does not
- * tell. This is a dry run: it creates nothing.
+ * The daemons of a batch whose new Pods the API server would refuse: because they are invalid, their
+ * PriorityClass does not exist, or a LimitRange, a policy or a quota forbids them. The other daemons
+ * fit the quotas together. A daemon without a Pod has nothing to lose, and is never refused.
+ * Daemons with the same `keyOf` share one dry run.
  */
-export async function podRefusal(
-  kube: Pick<Kube, "apply">,
-  {
-    wanted,
-    found,
-  }: { readonly wanted: Named<Deployment>; readonly found: Named<Deployment> | undefined },
-  present: Pod | undefined,
-): Promise<string | undefined> {
-  const why = await tryPod(kube, wanted, present);
-  if (why === undefined || fitsQuotaWithout(why, present)) return undefined;
-  // a policy that also refuses the Pod that runs may concern the operator, who asks here, and not
-  // the ReplicaSet
-  if (
-    !forAnyone.test(why) &&
-    (found === undefined || (await tryPod(kube, found, present)) !== undefined)
-  )
-    return undefined;
-  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
-  return (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) === undefined
-    ? why
-    : undefined;
+export async function podRefusals(
+  seen: Seen,
+  clients: Clients,
+  batch: readonly PodChange[],
+  keyOf: (daemon: string) => string = (daemon) => daemon,
+): Promise<Map<string, PodRefusal>> {
+  const running = batch
+    .map((change) => ({ ...change, present: presentPods(seen.pods, change.found) }))
+    .filter(({ present }) => present.length > 0);
+  const answers = new Map<string, Promise<Answer>>();
+  const tried = await mapSomeAtOnce(running, async (change) => {
+    const answer = answers.get(keyOf(change.daemon)) ?? ask(seen, clients, change);
+    answers.set(keyOf(change.daemon), answer);
+    return { change, answer: await answer };
+  });
+  const refused = tried.flatMap(({ change, answer }) =>
+    answer.refusal === undefined ? [] : [[change.daemon, answer.refusal] as const],
+  );
+  const replacements = tried
+    .filter(({ answer }) => answer.refusal === undefined)
+    .map(({ change, answer }) => replacementOf(change, answer));
+  return new Map([...refused, ...(await quotaRefusals(seen, clients, replacements))]);
+}
+
+/** Whether a refusal lasts, and does not end once the rest of the batch has its new Pods. */
+export const isLasting = (refusal: PodRefusal): boolean =>
+  refusal.type === "answer" || !refusal.fitsAlone;
+
+type RunningChange = PodChange & { readonly present: readonly Stored<Pod>[] };
+
+/** The result of a dry run; empty if the API server does not tell. */
+interface Answer {
+  /** The Pod that the API server would create. */
+  readonly pod?: Pod;
+  /** The quotas are checked last, so a Pod that exceeds one has passed everything else. */
+  readonly exceeded?: ReturnType<typeof exceededLimits>;
+  readonly refusal?: PodRefusal;
 }
 
 const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
 
 /** Refusals that do not depend on who creates the Pod. */
 const forAnyone =
-  /PriorityClass|violates PodSecurity|(exceeded|failed) quota|usage per|request ratio|looking up service account|failed calling webhook/;
+  /" is invalid: |PriorityClass|violates PodSecurity|failed quota|usage per|request ratio|looking up service account|failed calling webhook/;
 
-/** The API server's refusal of a Pod with the Deployment's template. */
+async function ask(seen: Seen, clients: Clients, change: RunningChange): Promise<Answer> {
+  const { kube } = clients;
+  const { wanted, found, present } = change;
+  const { pod, why } = await tryPod(kube, wanted, present);
+  if (why === undefined) return pod === undefined ? {} : { pod };
+  const exceeded = exceededLimits(why);
+  if (exceeded.length > 0) return { exceeded };
+  const hitsReplicaSets =
+    forAnyone.test(why) || seen.deployments.some((each) => creationFailure(each) !== undefined);
+  // a policy that also refuses the Pod that runs may concern only the operator, who asks here
+  if (!hitsReplicaSets && found !== undefined) {
+    const { why: ofPresent } = await tryPod(kube, found, present);
+    if (ofPresent !== undefined && exceededLimits(ofPresent).length === 0) return {};
+  }
+  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
+  if ((await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) !== undefined) return {};
+  const limitRanges = await limitRangesBehind(why, seen, clients);
+  return { refusal: { type: "answer", message: why, limitRanges } };
+}
+
+/** Tries a Pod with the Deployment's template; `why` is the API server's refusal. */
 async function tryPod(
-  kube: Pick<Kube, "apply">,
+  kube: Clients["kube"],
   deployment: Named<Deployment>,
-  present: Pod | undefined,
-): Promise<string | undefined> {
+  [present]: readonly Pod[],
+): Promise<{ readonly pod?: Pod | undefined; readonly why?: string | undefined }> {
   const namespace = namespaceOf(deployment);
   const name = deployment.metadata.name;
   const { metadata, spec } = deployment.spec?.template ?? {};
-  if (spec === undefined) return undefined;
+  if (spec === undefined) return {};
   const { labels = {}, annotations = {} } = metadata ?? {};
   // policies may exempt Pods by their owner
   const ownerReferences =
     present?.metadata.ownerReferences?.map(
       ({ blockOwnerDeletion: _needsRights, ...owner }) => owner,
     ) ?? [];
-  const pod: Pod = {
+  const given: Pod = {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { namespace, name, labels, annotations, ownerReferences },
     spec,
   };
+  let pod: Pod | undefined;
+  const why = await ifAllowed(() =>
+    rejectionOf(async () => {
+      pod = await kube.apply(Pod, given, asDryRun);
+    }),
+  );
+  return { pod, why };
+}
+
+/** The names of the LimitRanges that concern a resource which the refusal names. */
+async function limitRangesBehind(why: string, seen: Seen, clients: Clients): Promise<string[]> {
+  if (!limitRangeRefusal.test(why)) return [];
+  const concerns = ({ spec }: LimitRange) =>
+    (spec?.limits ?? [])
+      .filter(({ type }) => type !== "PersistentVolumeClaim")
+      .flatMap((item) => [
+        item.default,
+        item.defaultRequest,
+        item.min,
+        item.max,
+        item.maxLimitRequestRatio,
+      ])
+      .some((amounts = {}) => Object.keys(amounts).some((resource) => why.includes(resource)));
+  const ranges = (await listIfAllowed(LimitRange, seen, clients)) ?? [];
+  return ranges.filter(concerns).map(({ metadata }) => metadata.name);
+}
+
+function replacementOf(
+  { daemon, wanted, found, present }: RunningChange,
+  { pod, exceeded = [] }: Answer,
+): Replacement {
+  const template = wanted.spec?.template.spec;
+  const nextUse = (resource: string): number => {
+    if (pod !== undefined) return quotaUse(pod.spec, resource);
+    const requested = exceeded.find((each) => each.resource === resource)?.requested;
+    if (requested !== undefined) return amountOf(requested);
+    // the next Pod probably gets the same defaults and sidecars as the present one
+    const added =
+      quotaUse(present[0]?.spec, resource) - quotaUse(found?.spec?.template.spec, resource);
+    return quotaUse(template, resource) + Math.max(0, added);
+  };
+  const specs = present.map(({ spec }) => spec);
+  return { daemon, present: specs, next: pod?.spec ?? template, nextUse, exceeded };
+}
+
+async function quotaRefusals(
+  seen: Seen,
+  clients: Clients,
+  batch: readonly Replacement[],
+): Promise<(readonly [string, PodRefusal])[]> {
+  const pods = batch.reduce((sum, { present }) => sum + present.length, 0);
+  // the dry run of a single Pod has checked all quotas
+  if (pods <= 1 && batch.every(({ exceeded }) => exceeded.length === 0)) return [];
+  const quotas = await listIfAllowed(ResourceQuota, seen, clients);
+  const shortages = shortagesOf(batch, quotas ?? []);
+  const unsure =
+    quotas === undefined
+      ? batch.filter((each) => !shortages.has(each.daemon) && needsMore(each)).slice(1)
+      : [];
+  return [
+    ...[...shortages].map(([daemon, each]) => [daemon, { type: "quota", ...each }] as const),
+    ...unsure.map(({ daemon }) => [daemon, { type: "quotasUnknown", fitsAlone: true }] as const),
+  ];
+}
+
+const usualResources: readonly string[] = ["requests", "limits"].flatMap((side) =>
+  ["cpu", "memory", "ephemeral-storage"].map((name) => `${side}.${name}`),
+);
+
+const needsMore = ({ present: [present], nextUse }: Replacement): boolean =>
+  usualResources.some((resource) => nextUse(resource) > quotaUse(present, resource));
+
+function listIfAllowed<T extends KubeObject>(
+  kind: Kind<T>,
+  { context: { namespace } }: Seen,
+  { live }: Clients,
+): Promise<readonly Stored<T>[] | undefined> {
+  return ifAllowed(() => live.list(kind, { namespace }));
+}
+
+/** Undefined without the right to this request: the Role may be older than the operator. */
+async function ifAllowed<T>(request: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await rejectionOf(() => kube.apply(Pod, pod, asDryRun));
+    return await request();
   } catch (error) {
-    // the Role may be older than the operator
     if (missingRight(error) === undefined) throw error;
     return undefined;
   }
-}
-
-/** The trouble of a Deployment that keeps its template because of this answer of `podRefusal`. */
-export function refusedPodTrouble(refusal: string, fields: SettingFields): Trouble {
-  return {
-    ...rejectionTrouble(refusal, fields),
-    what: "is not updated, because the API server would refuse its new Pod",
-  };
-}
-
-/** Whether a quota refused the Pod only because it still counts the one that it replaces. */
-function fitsQuotaWithout(refusal: string, present: Pod | undefined): boolean {
-  const lists = /exceeded quota: .*requested: (\S+), used: (\S+), limited: (\S+)/.exec(refusal);
-  if (lists === null) return false;
-  const [requested, used, limited] = lists
-    .slice(1)
-    .map((list) => new Map(list.split(",").map(amountOf)));
-  return [...(requested ?? [])].every(([name, amount]) => {
-    const [, side = "requests", resource = ""] = /^(?:(requests|limits)\.)?(.*)$/.exec(name) ?? [];
-    const amounts = (present?.spec?.containers ?? []).map(
-      ({ resources }) => resources?.[side === "limits" ? side : "requests"]?.[resource],
-    );
-    const freed = resource.endsWith("pods")
-      ? 1
-      : amounts.reduce((sum, each) => sum + (parseQuantity(each ?? "0") ?? 0), 0);
-    // fractions of a CPU do not add up exactly
-    return amount + (used?.get(name) ?? 0) - freed <= (limited?.get(name) ?? 0) + 1e-6;
-  });
-}
-
-function amountOf(entry: string): [name: string, amount: number] {
-  const [name = "", quantity = ""] = entry.split("=");
-  return [name, parseQuantity(quantity) ?? 0];
 }

@@ -1,14 +1,9 @@
 import {
   Deployment,
-  type Kind,
-  type KubeObject,
   keyOf,
   type Named,
-  type Pod,
   rejectionOf,
   type Stored,
-  type StoredKube,
-  type StoredReader,
   specVersionOf,
 } from "../../kube/index.ts";
 import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
@@ -20,35 +15,16 @@ import type { Behind } from "../image/plan-versions.ts";
 import { mapInPortions, mapSomeAtOnce, portionsOf } from "../in-portions.ts";
 import { keyIdOf } from "../key-record.ts";
 import { cephVersionLabel, doNotReconcileLabel } from "../labels.ts";
-import { selects } from "../pod/label-selector.ts";
 import { isSettled } from "../pod/pods.ts";
-import { type DaemonState, decideRollout, isProven, type RolloutDecision } from "./decide.ts";
+import { type DaemonState, decideRollout } from "./decide.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
+import { refusedPodTrouble } from "./explain-refusal.ts";
 import type { Held, HoldReason } from "./hold.ts";
 import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
-import { podRefusal, refusedPodTrouble } from "./pod-refusal.ts";
+import { isLasting, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
-
-/** The observed state that a roll-out decides on. */
-export interface RolloutWorld {
-  /** Milliseconds since 1970. */
-  readonly now: number;
-  readonly context: { readonly namespace: string };
-  readonly deployments: readonly Stored<Deployment>[];
-  readonly pods: readonly Stored<Pod>[];
-  /** Daemons that the user excluded from reconciliation. */
-  readonly unmanaged: ReadonlySet<string>;
-  /** Ceph refuses the ceph.conf in rook-config-override, so a new Pod could not start. */
-  readonly isOverrideUnreadable?: boolean;
-}
-
-/** The clients through which a roll-out makes its changes. */
-export interface RolloutAct {
-  readonly kube: Pick<StoredKube, "get" | "list" | "apply" | "mergePatch">;
-  readonly live: StoredReader;
-  /** Applies an object if it differs, and returns the result. */
-  readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<KubeObject>;
-}
+import { untriedNodes } from "./untried-nodes.ts";
+import type { RolloutAct, RolloutWorld } from "./world.ts";
 
 /** A daemon, and how to build its wanted Deployment for an image. */
 export interface WantedDaemon {
@@ -92,6 +68,8 @@ export interface Rollout<Own> {
   readonly rejected?: readonly Troubled[];
   /** Those of `rejected` whose new Pods no node would take; absent without any. */
   readonly unfit?: readonly Troubled[];
+  /** Nothing changes any more until a user acts. */
+  readonly needsUser?: boolean;
   /** Progress, while daemons of this type are being changed. */
   readonly progress?: Progress;
 }
@@ -103,11 +81,7 @@ export interface Rollout<Own> {
 export type StopChoice<Own> =
   | { readonly stop: readonly string[] }
   | {
-      readonly held: {
-        readonly daemon: string;
-        readonly why: Own;
-        readonly recheckAfterMs?: number;
-      };
+      readonly held: Omit<Held<Own>, "why"> & { readonly why: Own };
       readonly isRefused: boolean;
     };
 
@@ -142,6 +116,10 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
    * stopped together.
    */
   readonly mayStop?: (daemon: string) => Promise<Own | undefined>;
+  /**
+   * The candidates may include daemons that free the quota which others lack. It must then ask
+   * Ceph, whatever the spec says, because those others are not back.
+   */
   readonly choose?: (
     candidates: readonly string[],
     states: readonly DaemonState[],
@@ -151,7 +129,7 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
 /**
  * Brings Deployments to their wanted state. A missing one is created at once. One that does not run
  * is changed at once if that may fix it. One that runs is stopped only if all others are back,
- * `mayChange` is true and Ceph agrees. Each daemon keeps its image until it is its type's turn.
+ * `mayChange` is true, its node has run its new image, and Ceph agrees. Each daemon keeps its image until it is its type's turn.
  * Daemons in `unmanaged` are neither created nor changed.
  *
  * If the API server rejects a Deployment, or an admission webhook reverts its change, it stays as
@@ -219,27 +197,32 @@ async function takeTurn<Own>(
     mapSomeAtOnce(among(managed, daemons), (each) => applyOne(act, each, options, unmoved));
   const pending = pendingOf(managed, states, options);
   const progress = progressOf(managed, states, options.goal);
-  const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => ({
-    pending,
-    moving: [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
+  const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => {
+    const moving = [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
       (daemon) => !rejected.has(daemon),
-    ),
-    ...(held === undefined ? {} : { held }),
-    ...(rejected.size + unfit.length === 0 ? {} : { rejected: [...rejected.values(), ...unfit] }),
-    ...(unfit.length === 0 ? {} : { unfit }),
-    ...(progress === undefined ? {} : { progress }),
-  });
+    );
+    const kept = [...rejected.values(), ...unfit];
+    const areOnlyRejectedLeft = kept.length > 0 && held === undefined && moving.length === 0;
+    return {
+      pending,
+      moving,
+      ...(held === undefined ? {} : { held }),
+      ...(kept.length === 0 ? {} : { rejected: kept }),
+      ...(unfit.length === 0 ? {} : { unfit }),
+      ...(areOnlyRejectedLeft || held?.needsUser === true ? { needsUser: true } : {}),
+      ...(progress === undefined ? {} : { progress }),
+    };
+  };
 
   const atOnce = [...decision.make, ...decision.relabel, ...decision.cure];
   const [hasty] = atOnce;
   if (hasty !== undefined && options.asSeen !== undefined && !(await options.asSeen()))
     return result(justChanged(hasty));
-  const isRefused = (daemons: readonly string[]) =>
-    refusesPod(world, act, { daemons, managed, states }, options, unmoved);
-  if (
-    (await isRefused(decision.cure)) ||
-    (await keepDeletedClaims(act, among(managed, decision.cure), unmoved))
-  )
+  const rejectedBefore = rejected.size;
+  const cures = among(managed, decision.cure);
+  // thousands of OSDs may need a cure at once, so those with the same change share a dry run
+  await admitted(world, act, { batch: cures, changeKey: options.changeKey }, options, unmoved);
+  if (rejected.size > rejectedBefore || (await keepDeletedClaims(act, cures, unmoved)))
     return result();
   // a pass that looked for all missing Deployments first might reach its time limit before it
   // creates one, and so might the next
@@ -262,20 +245,29 @@ async function takeTurn<Own>(
       recheckAfterMs: 2000,
     });
   if (next === undefined) return result();
-  const obstacle = obstacleTo<Own>(decision, options.mayChange);
+  const isRelief = decision.relief.length > 0 && options.choose !== undefined;
+  const obstacle = obstacleTo<Own>(isRelief ? [] : decision.awaited, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
-  const stoppable = stoppableOf(world, managed, decision.candidates);
+  const stoppable = stoppableOf(world, managed, isRelief ? decision.relief : decision.candidates);
+  const untried = await untriedNodes(world, act, among(managed, stoppable));
   const choice =
     stoppable.length === 0 && decision.candidates.length > 0
       ? heldByOverride(next)
-      : await choose(stoppable, states, blockers, options);
+      : await choose(stoppable, { states, blockers, untried }, options);
   const stop = "held" in choice ? [] : choice.stop;
   // daemons that no other waits for come last, or when the others may need them
   const isDueForLast = "held" in choice ? choice.isRefused : stop.length === 0;
-  const change = isDueForLast ? decision.last : stop;
-  if (change.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed))))
+  const due = isDueForLast ? decision.last : stop;
+  if (due.length > 0 && !(await (options.asSeen?.() ?? areAsSeen(world, act, options, managed))))
     return result(justChanged(next));
-  if ((await isRefused(stop)) || (await keepDeletedClaims(act, among(managed, change), unmoved)))
+  const rejectedSoFar = rejected.size;
+  const change = isDueForLast
+    ? due
+    : await admitted(world, act, { batch: among(managed, stop) }, options, unmoved);
+  if (
+    rejected.size > rejectedSoFar ||
+    (await keepDeletedClaims(act, among(managed, change), unmoved))
+  )
     return result();
   await apply(change);
   return result("held" in choice ? choice.held : undefined, change);
@@ -332,37 +324,27 @@ function unfitOf(
 }
 
 /**
- * Whether the API server would refuse the new Pod of one of these daemons, which is then recorded.
- * Asks only about a change that no daemon has proven yet, and only for a daemon that has a Pod to
- * lose.
+ * The daemons of a batch whose new Pods the API server would accept together. Those whose Pods it
+ * would refuse even alone are recorded.
  */
-async function refusesPod(
-  { pods }: RolloutWorld,
-  { kube }: RolloutAct,
+async function admitted(
+  world: RolloutWorld,
+  act: RolloutAct,
   {
-    daemons,
-    managed,
-    states,
-  }: {
-    daemons: readonly string[];
-    managed: readonly BuiltDaemon[];
-    states: readonly DaemonState[];
-  },
-  options: Pick<RolloutOptions<unknown>, "changeKey" | FieldOptions>,
+    batch,
+    changeKey,
+  }: { readonly batch: readonly BuiltDaemon[]; readonly changeKey?: DaemonFacts["changeKey"] },
+  options: Pick<RolloutOptions<unknown>, FieldOptions>,
   { rejected }: Unmoved,
-): Promise<boolean> {
-  for (const [key, [daemon]] of Map.groupBy(daemons, (each) => options.changeKey?.(each))) {
-    const { wanted, found } = managed.find((each) => each.daemon === daemon) ?? {};
-    const present = pods.find(({ metadata }) => selects(wanted?.spec?.selector, metadata.labels));
-    if (daemon === undefined || wanted === undefined || present === undefined) continue;
-    if (isProven(states.filter((state) => state.changeKey === key))) continue;
-    const why = await podRefusal(kube, { wanted, found }, present);
-    if (why === undefined) continue;
-    const trouble = refusedPodTrouble(why, fitFieldsOf(daemon, options));
+): Promise<string[]> {
+  const refusals = await podRefusals(world, act, batch, changeKey);
+  for (const { daemon, wanted } of batch) {
+    const refusal = refusals.get(daemon);
+    if (refusal === undefined || !isLasting(refusal)) continue;
+    const trouble = refusedPodTrouble(refusal, fitFieldsOf(daemon, options));
     rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
-    return true;
   }
-  return false;
+  return batch.map(({ daemon }) => daemon).filter((daemon) => !refusals.has(daemon));
 }
 
 /** Whether the Pod of one of these daemons keeps a deleted claim, which is then recorded. */
@@ -430,7 +412,7 @@ const justChanged = (daemon: string): Held<never> => ({
 
 /** Why no daemon of the type may be stopped now, whatever Ceph says. */
 function obstacleTo<Own>(
-  { awaited: [awaited] }: RolloutDecision,
+  [awaited]: readonly string[],
   mayChange: boolean,
 ): HoldReason<Own> | undefined {
   if (!mayChange) return { type: "notItsTurn" };
@@ -511,11 +493,17 @@ async function areAsSeen(
   );
 }
 
+/** What a choice among candidates rests on. `untried` has the nodes that lack their new image. */
+interface Choosing {
+  readonly states: readonly DaemonState[];
+  readonly blockers: ReadonlyMap<string, RestartBlocker>;
+  readonly untried: ReadonlyMap<string, string>;
+}
+
 /** Candidates whose nodes take no Pods now come last, and do not delay the others. */
 async function choose<Own>(
   candidates: readonly string[],
-  states: readonly DaemonState[],
-  blockers: ReadonlyMap<string, RestartBlocker>,
+  { states, blockers, untried }: Choosing,
   options: RolloutOptions<Own>,
 ): Promise<StopChoice<HoldReason<Own>>> {
   const [first] = candidates;
@@ -530,7 +518,14 @@ async function choose<Own>(
       },
       isRefused: true,
     };
-  const choice = await askKind(free, states, options);
+  // daemons that stop one at a time keep their order, in which the active one may come last
+  const inTurn = options.choose === undefined ? free.slice(0, 1) : free;
+  const withImage = inTurn.filter((daemon) => !untried.has(daemon));
+  const [next = first] = inTurn;
+  const hostname = untried.get(next);
+  if (withImage.length === 0 && hostname !== undefined)
+    return { held: { daemon: next, why: { type: "imageUntried", hostname } }, isRefused: true };
+  const choice = await askKind(withImage, states, options);
   return "held" in choice
     ? { ...choice, held: { ...choice.held, why: { type: "own", why: choice.held.why } } }
     : choice;

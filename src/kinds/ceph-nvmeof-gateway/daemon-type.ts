@@ -10,6 +10,7 @@ export const nvmeofType: Readonly<CappedDaemonType> = {
   app: nvmeofApp,
   // clients of Ceph come last
   updateTurn: 9,
+  hasOwnImage: true,
   selector: (id) => ({ ceph_daemon_id: id, nvmeof: id }),
   user: (id) => `client.nvmeof.${id}`,
   users: /^client\.nvmeof\./,

@@ -14,6 +14,7 @@ import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import {
   Deployment,
+  Job,
   type Kind,
   type KubeObject,
   type Named,
@@ -32,6 +33,7 @@ import type { Act, ChildWorld } from "../pass/pass.ts";
 /** What a kind with daemons reads to follow them. */
 export const daemonReads: readonly ReadKind[] = [
   { kind: Deployment, where: "homes", isLabelled: true },
+  { kind: Job, where: "homes", isLabelled: true },
   { kind: Pod, where: "homes", isLabelled: true },
 ];
 

@@ -35,7 +35,7 @@ import {
 } from "../../kube/index.ts";
 import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
-import { withRejections } from "../pass/with-rejections.ts";
+import { unlessStalled, withRejections } from "../pass/with-rejections.ts";
 import {
   type ChildDaemons,
   type DaemonBudget,
@@ -160,7 +160,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
       : waiting(reason, explainProgress(world, daemons, { all, open, rollout }, options), again);
   const rejected = [...keys.rejected, ...(rollout.rejected ?? [])];
   return withRejections<R | "StepFailed">(
-    withRejections(outcome, reason, rejected),
+    withRejections(unlessStalled(outcome, rollout), reason, rejected),
     "StepFailed",
     rejectedBudget,
   );

@@ -155,6 +155,23 @@ describe("MDSs whose Pods have to change", () => {
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
+  test.each([
+    ["a seccomp profile", { seccompProfile: { type: "Localhost", localhostProfile: "ceph.json" } }],
+    ["the right to escalate", { allowPrivilegeEscalation: true }],
+  ])("do not wait for a daemon to which a user has given %s", async (_what, own) => {
+    const mgr = { namespace, name: "rook-ceph-mgr-a" };
+    const containers = (await world.kube.get(Deployment, mgr))?.spec?.template.spec?.containers.map(
+      (each) => ({ ...each, securityContext: { ...each.securityContext, ...own } }),
+    );
+    await world.kube.mergePatch(Deployment, mgr, { spec: { template: { spec: { containers } } } });
+    await world.settle();
+
+    await changeMdss({ tier: "gold" });
+    await world.settle();
+
+    expect(await tierOf("mds-myfs-a")).toBe("gold");
+  });
+
   test("do not wait for daemons whose change an admission webhook reverts", async () => {
     world.sim.store.setWebhook(({ kind }, object) => {
       const { metadata, spec } = object as KubeObject as Deployment;

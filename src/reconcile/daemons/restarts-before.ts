@@ -4,7 +4,7 @@ import { imageFinder } from "../../daemons/image/daemon-images.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
 import { isReturning } from "../../daemons/rollout/is-returning.ts";
-import { lackOf } from "../../daemons/rollout/lack.ts";
+import { compared } from "../../daemons/rollout/observe.ts";
 import {
   Deployment,
   hasPredecessor,
@@ -54,9 +54,8 @@ export async function restartsBefore(
   const target = daemons.find(({ own }) => own.image === cluster.spec.cephVersion?.image)?.own;
   const differing = daemons.flatMap(({ type, daemon, own, found }) => {
     const built = builders.get(daemon)?.(target ?? own);
-    return built !== undefined && lackOf(built, found) === "template"
-      ? [{ type, wanted: built, found }]
-      : [];
+    const change = built && compared(daemon, built, deployments);
+    return change?.lacks === "template" ? [{ type, wanted: change.wanted, found }] : [];
   });
   for (const { type } of types) {
     const first = differing.find((each) => each.type === type);

@@ -20,3 +20,16 @@ export function withRejections<R extends string>(
     recheckAfterMs: Math.min(outcome.recheckAfterMs ?? recheck.repair, recheck.repair),
   };
 }
+
+/**
+ * Turns a step's wait into a request for help, if its roll-out cannot go on without a user. The
+ * reason stays.
+ */
+export function unlessStalled<R extends string>(
+  outcome: StepOutcome<R>,
+  { needsUser = false }: { readonly needsUser?: boolean },
+): StepOutcome<R> {
+  return needsUser && outcome.state === "waiting"
+    ? blocked(outcome.reason, outcome.message, outcome.recheckAfterMs)
+    : outcome;
+}

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { PodTemplateSpec } from "../../../src/kube/kinds.ts";
 import type { KubeObject } from "../../../src/kube/object.ts";
+import { refusingWebhook, type WebhookFault } from "../../support/namespace-limits.ts";
 import { applyObjects } from "./kubectl.ts";
 import { namespace } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
@@ -32,9 +33,60 @@ const rules = {
  * operator's namespace that is created or changed, or of each new Job. If the API server cannot
  * reach it, they stay as they are. Returns the function that ends it.
  */
-export async function startWebhook(
+export function startWebhook(
   change: (template: PodTemplateSpec) => PodTemplateSpec,
   resource: keyof typeof rules = "deployments",
+): Promise<() => Promise<void>> {
+  return serve(
+    (review) => answerTo(review, change),
+    (certificate) => configuration(certificate, resource),
+  );
+}
+
+/**
+ * Registers a validating webhook that must not be skipped, for the new Pods of a namespace. Returns
+ * the function that ends it.
+ */
+export async function startRefusingWebhook(
+  where: string,
+  fault: WebhookFault,
+): Promise<() => Promise<void>> {
+  const registration = (certificate: string, at = port) =>
+    ({
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "ValidatingWebhookConfiguration",
+      metadata: { name: where },
+      webhooks: [
+        {
+          name: refusingWebhook,
+          clientConfig: {
+            url: `https://127.0.0.1:${at}/`,
+            caBundle: Buffer.from(certificate).toString("base64"),
+          },
+          rules: [
+            { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] },
+          ],
+          namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": where } },
+          admissionReviewVersions: ["v1"],
+          sideEffects: "None",
+        },
+      ],
+    }) as KubeObject;
+  const deny = ({ request: { uid } }: AdmissionReview) => ({
+    apiVersion: "admission.k8s.io/v1",
+    kind: "AdmissionReview",
+    response: { uid, allowed: false, status: { code: 403, message: "no" } },
+  });
+  if (fault === "denies") return serve(deny, registration);
+  // nothing listens on that port
+  await applyObjects(registration("", port + 1));
+  return async () => {};
+}
+
+/** Answers the API server's reviews, and registers the webhook with this server's certificate. */
+async function serve(
+  answer: (review: AdmissionReview) => object,
+  registration: (certificate: string) => KubeObject,
 ): Promise<() => Promise<void>> {
   // the API server's own certificate: it is also valid for 127.0.0.1
   const [cert = "", key = ""] = await Promise.all(
@@ -46,7 +98,7 @@ export async function startWebhook(
     void json(request).then((review) =>
       response
         .setHeader("Content-Type", "application/json")
-        .end(JSON.stringify(answerTo(review as AdmissionReview, change))),
+        .end(JSON.stringify(answer(review as AdmissionReview))),
     );
   });
   const socket = join(testCluster.state, "run/webhook.sock");
@@ -60,7 +112,7 @@ export async function startWebhook(
   ];
   const way = spawn("nsenter", ["--net=/run/netns/tc-control", ...gate], { stdio: "ignore" });
   const ended = once(way, "close");
-  await applyObjects(configuration(cert, resource));
+  await applyObjects(registration(cert));
   return async () => {
     way.kill();
     await ended;

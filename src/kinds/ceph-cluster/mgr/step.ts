@@ -13,7 +13,7 @@ import { replacedMgrs } from "../../../daemons/rollout/replaced-mgrs.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
 import { Deployment, deleteStored, keyOf, Pod, Secret } from "../../../kube/index.ts";
 import { hasServed } from "../../../reconcile/health/spare-daemons.ts";
-import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
+import { unlessStalled, withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps, names } from "../pass/names.ts";
@@ -92,7 +92,7 @@ export async function ensureMgrs(
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
   const outcome = withRejections(
-    outcomeOf(world, seen, input.monsAreDone),
+    unlessStalled(outcomeOf(world, seen, input.monsAreDone), rollout),
     "UpdatingMgrs",
     rollout.rejected,
   );

@@ -2,7 +2,7 @@ import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
-import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
+import { unlessStalled, withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
 import {
@@ -54,7 +54,11 @@ export function resultOfMons(findings: MonFindings): StepResult<never> {
       : rollout.unfit === undefined
         ? outcomeOfStanding(findings)
         : blocked("NotEnoughNodes", stranded);
-  const outcome = withRejections(own, "StartingMons", rejected);
+  const outcome = withRejections(
+    isMoving ? own : unlessStalled(own, rollout),
+    "StartingMons",
+    rejected,
+  );
   if (outcome.state !== "done") return { outcome };
   const differences = explainDifferences(world.context.namespace, findings.differing);
   return { outcome, remarks: stranded === undefined ? differences : [stranded, ...differences] };

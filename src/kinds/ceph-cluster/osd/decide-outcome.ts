@@ -6,7 +6,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
-import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
+import { unlessStalled, withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
 import { apps } from "../pass/names.ts";
 import {
@@ -34,7 +34,7 @@ import { sayRemovals } from "./removal/explain.ts";
 /** Chooses the state, the reason and the time of the next check from what the step found. */
 export function outcomeOfOsds(findings: OsdFindings): Outcome {
   const outcome = withRejections(
-    outcomeOfProgress(findings),
+    unlessStalled(outcomeOfProgress(findings), findings.rollout),
     "UpdatingOSDs",
     findings.rollout.rejected,
   );

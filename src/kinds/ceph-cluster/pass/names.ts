@@ -35,7 +35,6 @@ export const apps = {
   osdKeyRotation: "rook-ceph-osd-key-rotation",
   osdWipe: "rook-ceph-osd-wipe",
   storeSearch: "rook-ceph-mon-search",
-  version: "rook-ceph-detect-version",
   crashCollector: "rook-ceph-crashcollector",
   exporter: "rook-ceph-exporter",
   /** Rook has none: its daemons' Pods each contain a log collector. */

@@ -41,7 +41,7 @@ export const clusterReasons = {
   },
   DetectingVersion: {
     meaning:
-      "a Job detects which Ceph version the image contains; before a new release, one also runs the image on each node with daemons",
+      "a Job detects which Ceph version the image contains; before an update, one also runs the image on each node with daemons",
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {
@@ -85,7 +85,7 @@ export const clusterReasons = {
   },
   UpdatingMons: {
     meaning: "the operator updates the mons one by one, to a new image or a new Pod template",
-    helps: "the message shows the progress, the next mon and what it waits for",
+    helps: "the message says what the next mon waits for; if it names a remedy, follow it",
   },
   ReplacingMon: {
     meaning:
@@ -129,7 +129,7 @@ export const clusterReasons = {
   },
   UpdatingMgrs: {
     meaning: "the operator updates the mgrs one by one, the active mgr last",
-    helps: "as for UpdatingMons",
+    helps: "the message says what the next mgr waits for; if it names a remedy, follow it",
   },
   RotatingKeys: {
     meaning:
@@ -172,8 +172,7 @@ export const clusterReasons = {
   },
   UpdatingOSDs: {
     meaning: "the operator updates the OSDs in batches of one failure domain",
-    helps:
-      "the message shows the progress and names the OSD that waits, and the pool or PGs that it waits for",
+    helps: "the message says what the next OSD waits for; if it names a remedy, follow it",
   },
   StartingCrashCollectors: {
     meaning:

@@ -47,6 +47,17 @@ export interface Unanswered {
   readonly isRejected?: boolean;
 }
 
+/** How far the nodes have tried an image. */
+export interface Trial {
+  readonly nodes: number;
+  /** The nodes that have yet to run it. */
+  readonly left: number;
+  /** The Jobs that have not succeeded. */
+  readonly open: readonly (Unanswered & { readonly name: string; readonly hostname: string })[];
+  /** The hostnames of the nodes that are not ready, and have not failed to run the image. */
+  readonly down: readonly string[];
+}
+
 /** The facts by which the operator checks the wanted image. */
 export interface VersionQuestion {
   readonly wanted: CephImage;

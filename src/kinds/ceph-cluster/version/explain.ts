@@ -5,14 +5,14 @@ import {
 } from "../../../ceph/ceph-version.ts";
 import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
 import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
-import { sayTrouble, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
 import { sayFault } from "../../../hazards/version-rules.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
 import { plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import type { ConditionReason } from "../pass/reasons.ts";
-import type { NewestImage, RunningType, Unanswered, VersionRefusal } from "./decide.ts";
+import type { NewestImage, RunningType, Trial, Unanswered, VersionRefusal } from "./decide.ts";
 
 /** Reports that a Job is detecting the version of an image, and what keeps it from answering. */
 export function sayDetecting(
@@ -30,22 +30,15 @@ export function sayDetecting(
     : message;
 }
 
-/**
- * Of the `nodes` with daemons, `left` have not run the image yet. Those in `down` are not ready.
- */
-interface Trial {
-  readonly nodes: number;
-  readonly left: number;
-  readonly troubled: readonly Troubled[];
-  readonly down: readonly string[];
-}
-
-/** Reports how far the image of a new release has been tried on the nodes. */
+/** Reports how far a new image has been tried on the nodes. */
 export function sayTrial(
   { label }: CephImage,
-  { nodes, left, troubled, down }: Trial,
+  { nodes, left, open, down }: Trial,
   now: number,
 ): string {
+  const troubled = open.flatMap(({ name, hostname, trouble }) =>
+    trouble ? { object: `Job ${name} on ${hostname}`, trouble } : [],
+  );
   const are = plural(down.length, "is not ready; bring it back", "are not ready; bring them back");
   return [
     `Trying the image of Ceph ${sayLabel(label)} on each node before the update: ${nodes - left} of ${nodes} have run it`,

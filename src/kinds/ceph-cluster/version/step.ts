@@ -36,7 +36,15 @@ import {
   sayUnchecked,
   sayUnsupported,
 } from "./explain.ts";
-import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
+import { keepAsking } from "./jobs.ts";
+import {
+  beforeNewRelease,
+  besideUpdate,
+  endTrial,
+  isTrial,
+  nodesBeforeUpdate,
+  tryOnNodes,
+} from "./trial.ts";
 
 /**
  * Detects the Ceph version in the wanted image and decides whether the daemons may update to it.
@@ -47,15 +55,9 @@ import { endTrial, isTrial, keepAsking, tryOnNodes } from "./jobs.ts";
 export async function detectVersion(world: World, act: Act): Promise<StepResult<Versions>> {
   const { found, outcome } = await detect(world, act);
   const daemons = daemonImages(world.deployments, updatedTypes);
-  const needsTrial =
-    found !== undefined && isNewRelease(found, daemons) && !world.context.spec.upgrade.skipChecks;
   // the version may be unknown only for a moment, because the Pod that told it has gone with its
-  // node
-  if (found !== undefined && !needsTrial) await endTrial(world, act);
-  const refusal =
-    found &&
-    ((await refusalFor(world, act, found)) ??
-      (needsTrial ? await tryOnNodes(world, act, found) : undefined));
+  // node; so a trial keeps its Jobs meanwhile
+  const { refusal, ofTrial } = found === undefined ? {} : await judgeImage(world, act, found);
   const target = refusal === undefined ? found : undefined;
   const plan: VersionPlan = {
     target,
@@ -66,7 +68,7 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
   const remarks = sayOtherVersions(target, otherVersions(plan, world.ceph?.versions));
   const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
   if (found !== undefined && refusal === undefined)
-    return { outcome, found: { plan, image: found, rotation }, remarks };
+    return { outcome: ofTrial ?? outcome, found: { plan, image: found, rotation }, remarks };
   const running = runningImage(plan);
   // a daemon that restarts with this operator's Pod spec would not come back
   const lacksPython =
@@ -81,6 +83,25 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
     hasExporter: hasExporters(world) || undefined,
   };
   return { outcome: goingOn(refusal ?? outcome, daemons), found: { plan, image }, remarks };
+}
+
+/**
+ * Checks the wanted image, and tries it on the nodes. With a `refusal`, the daemons keep their
+ * images. `ofTrial` is the outcome of a trial that goes on beside the update.
+ */
+async function judgeImage(
+  world: World,
+  act: Act,
+  found: FoundVersion,
+): Promise<{ readonly refusal?: Outcome | undefined; readonly ofTrial?: Outcome }> {
+  const nodes = world.context.spec.upgrade.skipChecks ? [] : nodesBeforeUpdate(world, found.image);
+  if (nodes.length === 0) await endTrial(world, act);
+  const refusal = await refusalFor(world, act, found);
+  if (refusal !== undefined || nodes.length === 0) return { refusal };
+  const trial = await tryOnNodes(world, act, nodes);
+  return isNewRelease(found, daemonImages(world.deployments, updatedTypes))
+    ? { refusal: beforeNewRelease(world, found, trial) }
+    : { ofTrial: besideUpdate(world, found, trial) };
 }
 
 /** The version of the wanted image, if it is known. */

@@ -9,7 +9,7 @@ const dead = {
   test: "src/kinds/ceph-cluster/osd/remove-dead.test.ts",
 };
 const update = {
-  file: "src/kinds/ceph-cluster/osd/rollout/roll-out.ts",
+  file: "src/kinds/ceph-cluster/osd/rollout/brake.ts",
   test: "src/kinds/ceph-cluster/osd/rollout/roll-out.test.ts",
 };
 
@@ -65,23 +65,23 @@ export const mutants = [
     ...update,
     name: "update-passes-hanging-osds",
     what: "an update goes on although its OSDs never come up, because their Pods are ready",
-    find: "alike.filter(isChanged)",
-    put: "alike.filter((each) => isChanged(each) && each.trouble !== undefined)",
+    find: "alike.filter(isAway)",
+    put: "alike.filter((each) => isAway(each) && each.trouble !== undefined)",
     named: "never come up",
   },
   {
     ...update,
     name: "update-counts-each-group-alone",
     what: "a bad change costs two OSDs of each node or set",
-    find: "isByUpdate || alike.includes(state)",
-    put: "alike.includes(state)",
+    find: "isByUpdate || suspects.includes(state)",
+    put: "suspects.includes(state)",
     named: "each node has other settings",
   },
   {
     ...update,
     name: "update-counts-later-deaths",
     what: "OSDs that have died long after their update hold that of others",
-    find: " && downAt - made < replacedWithinMs",
+    find: " && downAt - made < withinMs",
     put: "",
     named: "long after their last update",
   },

@@ -119,27 +119,6 @@ export const mutants = [
       "false",
     ],
   ]),
-  ...inFile(`${cluster}/version/jobs.ts`, `${cluster}/version/jobs.test.ts`, [
-    [
-      "release-despite-a-failed-trial",
-      "reaches no mon while",
-      "if (job?.status?.succeeded) continue;",
-      "if (job) continue;",
-    ],
-    ["release-beside-a-failed-node", "is switched off", 'job && jobEnd(job, "Failed")', "false"],
-    [
-      "release-tried-with-another-image",
-      "is tried again",
-      "requestedImageOf(each) === image.image",
-      "true",
-    ],
-    [
-      "release-beside-a-node-that-is-down",
-      "waits for a node",
-      "open.length + down.length === 0",
-      "open.length === 0",
-    ],
-  ]),
   ...inFile(`${cluster}/osd/rollout/require-release.ts`, `${cluster}/version/upgrade.test.ts`, [
     [
       "release-required-of-an-osd-that-is-down",

@@ -7,7 +7,7 @@ export type OsdHold =
   /** OSDs that got the same change went down with it and did not come back. */
   | {
       readonly type: "othersLost";
-      readonly lost: readonly { readonly daemon: string; readonly trouble: Trouble | undefined }[];
+      readonly lost: readonly { readonly daemon: string; readonly trouble?: Trouble | undefined }[];
     }
   /** Its new Pod may not get its passphrase. */
   | { readonly type: "passphrase" }

@@ -1,20 +1,23 @@
 import { authCommitPending, authGet } from "../../../../ceph/commands/auth.ts";
 import { crushRules } from "../../../../ceph/commands/crush.ts";
-import { type OsdMap, osdMapTime } from "../../../../ceph/commands/osd.ts";
+import { type OsdMap } from "../../../../ceph/commands/osd.ts";
 import { unlessAbsent } from "../../../../ceph/or-undefined.ts";
 import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { BuiltImage } from "../../../../daemons/image/daemon-images.ts";
 import { nextKey, type Rotation } from "../../../../daemons/key-rotation.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { labelled, named } from "../../../../daemons/lookups.ts";
-import { appliedAt, isReady, readySince, timeOf } from "../../../../daemons/pod/pods.ts";
-import { type DaemonState, isChanged, isProven } from "../../../../daemons/rollout/decide.ts";
+import { named } from "../../../../daemons/lookups.ts";
+import { daemonRunsSince } from "../../../../daemons/pod/daemon-container.ts";
+import { isReady, presentPods, readySince } from "../../../../daemons/pod/pods.ts";
+import { isNodeReady } from "../../../../daemons/pod/schedulable-nodes.ts";
+import { type DaemonState, groupsOf, isProven } from "../../../../daemons/rollout/decide.ts";
 import { followPlan } from "../../../../daemons/rollout/follow-plan.ts";
-import { lackOf } from "../../../../daemons/rollout/lack.ts";
+import { compared } from "../../../../daemons/rollout/observe.ts";
 import { type Rollout, rollOut, type StopChoice } from "../../../../daemons/rollout/roll-out.ts";
 import {
   ConfigMap,
   type Deployment,
+  type Named,
   type Pod,
   rejectionOf,
   type Stored,
@@ -32,6 +35,7 @@ import { osdOfDeployment, type PlacedOsd, withNextKey } from "../../storage/plac
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
 import { fieldsOfOsd } from "../trouble.ts";
+import { brakedOsds, deploymentOf } from "./brake.ts";
 import type { OsdHold } from "./hold.ts";
 
 /**
@@ -48,21 +52,6 @@ const settleMs = 6000;
 
 /** With fewer OSDs, Ceph never allows one to stop: the operator updates them one by one anyway. */
 const fewestToAsk = 3;
-
-/**
- * If this many updated OSDs did not come back, and no other OSD with the same change did, the
- * operator assumes that none will.
- */
-const mostLost = 2;
-
-/** Maximum number of OSDs that are checked and named. */
-const mostNamed = 3;
-
-/**
- * An updated OSD goes down, and its new Pod is created, within this time. An OSD that was down for
- * longer had failed for another reason.
- */
-const replacedWithinMs = 300_000;
 
 interface RolloutInput {
   readonly daemons: DaemonInputs;
@@ -118,7 +107,8 @@ export async function rollOutOsds(
   const stuck = await findStuck(world, act, dump, (id) => {
     const daemon = built.find((each) => each.daemon === `osd.${id}`);
     return (
-      daemon !== undefined && isOutdated(world, daemon.build(followed.imageFor(daemon.daemon)))
+      daemon !== undefined &&
+      isOutdated(world, daemon.daemon, daemon.build(followed.imageFor(daemon.daemon)))
     );
   });
   const moved = findMoved(world, wanted);
@@ -133,6 +123,7 @@ export async function rollOutOsds(
     isAwaited: (daemon) => isIn.has(daemon),
     isStuck: (daemon) => (stuck.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
     keepsPod: (daemon) => input.withoutPassphrase.has(daemon),
+    isHalted: (daemon) => !lockedOut.has(daemon) && isHalted(world, daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",
     fieldsOf: (daemon) => fields.get(daemon) ?? osdType.fields,
     prepare: async (daemon) => {
@@ -184,8 +175,14 @@ interface Choosing extends Pick<RolloutInput, "wanted" | "dump" | "lockedOut"> {
   readonly states: readonly DaemonState[];
 }
 
+const awaitsCure = ({ lacks, serves, trouble }: DaemonState): boolean =>
+  lacks === "template" && !serves && trouble !== undefined;
+
 async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
-  const neverOkToStop = await findNeverOkToStop(world, act, asked);
+  const neverOkToStop = new Map<string, OsdHold>([
+    ...[...asked.lockedOut].map((daemon) => [daemon, { type: "passphrase" }] as const),
+    ...(await brakedOsds(world, act, asked.states, asked.dump)),
+  ]);
   const choosing = {
     ...asked,
     candidates: asked.candidates.filter((daemon) => !neverOkToStop.has(daemon)),
@@ -194,7 +191,11 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
   const [kept] = asked.candidates;
   const whyKept = kept === undefined ? undefined : neverOkToStop.get(kept);
   if (candidates.length === 0 && kept !== undefined && whyKept !== undefined)
-    return { held: { daemon: kept, why: whyKept }, isRefused: false };
+    return {
+      held: { daemon: kept, why: whyKept, needsUser: whyKept.type === "othersLost" },
+      // as after a refusal, OSDs that are down and out then get their change, which may cure them
+      isRefused: asked.states.some(awaitsCure),
+    };
   const { upgrade } = world.context.spec;
   const [first] = candidates;
   if (first === undefined) return { stop: [] };
@@ -202,7 +203,9 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
     held: { daemon: first, why, ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }) },
     isRefused: false,
   });
-  if (upgrade.skipChecks || dump.osds.length < fewestToAsk) return { stop: [first] };
+  // the spec's exceptions rely on all other OSDs being back
+  const mustAsk = asked.states.some(({ lacksQuota, isAwaited }) => lacksQuota && isAwaited);
+  if (!mustAsk && (upgrade.skipChecks || dump.osds.length < fewestToAsk)) return { stop: [first] };
   if (world.ceph?.status.mgrmap.available !== true)
     return wait({ type: "notOk", refusal: { type: "noMgr" }, pools: dump.pools });
 
@@ -213,7 +216,7 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
     unclean === undefined
       ? await askCeph(world, act, world.ceph, choosing)
       : { held: { daemon: first, why: unclean }, isRefused: true };
-  if ("stop" in choice || !upgrade.continueUnhealthy) return choice;
+  if ("stop" in choice || mustAsk || !upgrade.continueUnhealthy) return choice;
   const until = lastReturn(world, [apps.mon, apps.mgr, apps.osd]) + upgrade.waitForOsdMs;
   if (until <= world.now) return { stop: [first] };
   return {
@@ -222,99 +225,24 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
   };
 }
 
-/**
- * OSDs that would not come back, each with the reason: they lack their passphrases, or others did
- * not come back after the same change.
- */
-async function findNeverOkToStop(
-  world: World,
-  act: Act,
-  { states, dump, lockedOut }: Choosing,
-): Promise<ReadonlyMap<string, OsdHold>> {
-  const reasons = new Map<string, OsdHold>(
-    [...lockedOut].map((daemon) => [daemon, { type: "passphrase" }]),
-  );
-  const unproven = groupsOf(states).filter((alike) => !isProven(alike));
-  if (unproven.flat().filter(isChanged).length < mostLost) return reasons;
-  const lostByGroup = await Promise.all(
-    unproven.map((alike) => downWithChange(world, act, dump, alike.filter(isChanged))),
-  );
-  for (const alike of unproven) {
-    // other groups count too, or a bad release would cost two OSDs of each set. But a change may
-    // not concern them at all, so only those of their OSDs count that an update has taken down.
-    const lost = lostByGroup
-      .flat()
-      .filter(({ state, isByUpdate }) => isByUpdate || alike.includes(state))
-      .map(({ state: { daemon, trouble } }) => ({ daemon, trouble }));
-    const hold = { type: "othersLost", lost: lost.slice(0, mostNamed) } as const;
-    if (lost.length >= mostLost) for (const { daemon } of alike) reasons.set(daemon, hold);
-  }
-  return reasons;
-}
-
-/** An OSD that is down, and whose Deployment is up to date. */
-interface LostOsd {
-  readonly state: DaemonState;
-  /** Whether its Deployment was ever updated, and it went down at about that time. */
-  readonly isByUpdate: boolean;
-}
-
-/**
- * Those that were running until their update or since: others were down before, and prove nothing.
- * If there are many, the last ones to go down.
- */
-async function downWithChange(
-  world: World,
-  act: Act,
-  dump: OsdMap,
-  away: readonly DaemonState[],
-): Promise<LostOsd[]> {
-  const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
-  const last = away
-    .toSorted((a, b) => (epochs.get(b.daemon) ?? 0) - (epochs.get(a.daemon) ?? 0))
-    .slice(0, mostNamed);
-  const found = await Promise.all(
-    last.map(async (state) => {
-      const epoch = epochs.get(state.daemon) ?? 0;
-      const made = changedAt(world, state.daemon);
-      if (world.ceph === undefined || epoch === 0 || made === undefined) return [];
-      const downAt = await osdMapTime(act.ceph, epoch, { signal: act.signal });
-      if (downAt === undefined || made - downAt >= replacedWithinMs) return [];
-      const wasUpdated = deploymentOf(world, state.daemon)?.metadata.generation !== 1;
-      return [{ state, isByUpdate: wasUpdated && downAt - made < replacedWithinMs }];
-    }),
-  );
-  return found.flat();
-}
-
-function deploymentOf({ deployments }: World, daemon: string): Stored<Deployment> | undefined {
-  return named(deployments, names.osd(Number(daemon.slice("osd.".length))))[0];
-}
-
-/** The OSD's Pods that are not terminating. */
-function podsOf({ pods }: World, daemon: string): Stored<Pod>[] {
-  return labelled(pods, "ceph_daemon_id", daemon.slice("osd.".length)).filter(
-    ({ metadata: { labels, deletionTimestamp } }) =>
-      labels?.["app"] === apps.osd && deletionTimestamp === undefined,
-  );
-}
-
-/**
- * When the OSD got its change, at the latest. Its Pod alone does not show that, because a drain or
- * a user may have replaced it since.
- */
-function changedAt(world: World, daemon: string): number | undefined {
-  const deployment = deploymentOf(world, daemon);
-  const created = podsOf(world, daemon).map(({ metadata }) => timeOf(metadata.creationTimestamp));
-  const times = [appliedAt(deployment), ...created].filter((at) => at !== undefined);
-  return times.length === 0 ? undefined : Math.min(...times);
-}
-
 /** Whether an OSD's Pod template differs from the wanted one. */
-function isOutdated({ deployments }: World, wanted: Deployment): boolean {
-  const [found] = named(deployments, wanted.metadata.name);
-  return lackOf(wanted, found) === "template";
+function isOutdated({ deployments }: World, daemon: string, wanted: Named<Deployment>): boolean {
+  return compared(daemon, wanted, deployments).lacks === "template";
 }
+
+/**
+ * Whether the OSD's container does not run, by the word of a kubelet that still reports. The status
+ * of a Pod on a lost node is old.
+ */
+function isHalted(world: World, daemon: string): boolean {
+  const pods = podsOf(world, daemon);
+  const waitsOnReadyNode = (pod: Pod) =>
+    daemonRunsSince(pod) === undefined && named(world.nodes, pod.spec?.nodeName).some(isNodeReady);
+  return pods.length > 0 && pods.every(waitsOnReadyNode);
+}
+
+const podsOf = (world: World, daemon: string): Stored<Pod>[] =>
+  presentPods(world.pods, deploymentOf(world, daemon));
 
 /**
  * OSDs that have long been down although their Pods are ready, among those with a change that may
@@ -350,11 +278,6 @@ function findMoved({ deployments }: World, wanted: readonly PlacedOsd[]): Readon
       (hosts.get(id) ?? hostname) === hostname ? [] : [`osd.${id}`],
     ),
   );
-}
-
-/** Groups OSDs that get the same change. */
-function groupsOf(states: readonly DaemonState[]): readonly (readonly DaemonState[])[] {
-  return [...Map.groupBy(states, ({ changeKey }) => changeKey).values()];
 }
 
 async function askCeph(

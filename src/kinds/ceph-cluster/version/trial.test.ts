@@ -1,7 +1,9 @@
 import { describe, expect, test } from "@jest/globals";
+import { objectOf, storeSpec } from "../../../../test/support/store-objects.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { Deployment, Job, Node } from "../../../kube/kinds.ts";
+import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
+import { Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
 import { powerAnnotation } from "../../../simkube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -86,7 +88,7 @@ test("the Job that detects the version prefers the operator's node, among those 
 });
 
 describe("the image of a new release", () => {
-  test("runs once on each node with daemons, also on a cordoned one, and its Jobs go when the update begins", async () => {
+  test("runs once on each node with daemons, also on a cordoned one, and its Jobs go when the update ends", async () => {
     const world = await start();
     const tried = watchTrials(world);
     await world.kube.mergePatch(Node, { name: "node3" }, { spec: { unschedulable: true } });
@@ -95,6 +97,8 @@ describe("the image of a new release", () => {
 
     expect(tried.toSorted()).toEqual(["node1", "node2", "node3"]);
     expect(await monImages(world)).toContain(next);
+    await world.kube.mergePatch(Node, { name: "node3" }, { spec: { unschedulable: false } });
+    await change(world, {});
     expect(await trialJobs(world)).toEqual([]);
   });
 
@@ -185,14 +189,141 @@ describe("the image of a new release", () => {
   });
 });
 
-test("a later version of the same release is not tried on the nodes", async () => {
-  const world = await start();
-  world.kube.clearWrites();
+describe("the image of a patch release", () => {
+  const patch = "quay.io/ceph/ceph:v20.2.6";
+  const onFirstThree = {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [
+          {
+            matchExpressions: [
+              { key: "kubernetes.io/hostname", operator: "In", values: Object.keys(devices) },
+            ],
+          },
+        ],
+      },
+    },
+  };
+  const nine = Array.from({ length: 9 }, (_, n) => `node${n + 1}`);
+  const startNine = () =>
+    createSettledWorld({
+      nodes: 9,
+      devices: Object.fromEntries(nine.map((node) => [node, ["sdb"]])),
+      spec: { cephVersion: { image: old }, placement: { mon: onFirstThree, mgr: onFirstThree } },
+    });
+  const cannotPull = (world: TestWorld, nodes: readonly string[]) =>
+    world.sim.faults.onStart(({ spec }, { metadata: { name = "" } }) =>
+      spec?.containers[0]?.image === patch && nodes.includes(name)
+        ? { type: "noImage", message: "502 Bad Gateway" }
+        : undefined,
+    );
+  /** Runs passes until the version of the new image is known, and no node has tried it. */
+  const detect = async (world: TestWorld) => {
+    // the first pass deletes the Job of the old image
+    await change(world, { cephVersion: { image: patch } }, 2);
+    expect(await trialJobs(world)).toEqual([]);
+  };
+  const namesOf = async ({ kube }: TestWorld, isMeant: (each: Deployment) => boolean) =>
+    (await kube.list(Deployment)).filter(isMeant).map(({ metadata }) => metadata.name);
+  const unready = (world: TestWorld) => namesOf(world, ({ status }) => !status?.readyReplicas);
+  const osdsBehind = (world: TestWorld) =>
+    namesOf(
+      world,
+      ({ metadata, spec }) =>
+        metadata.labels?.["app"] === "rook-ceph-osd" &&
+        spec?.template.spec?.containers[0]?.image !== patch,
+    );
 
-  await change(world, { cephVersion: { image: "quay.io/ceph/ceph:v20.2.6" } });
+  test("stops no daemon on a node that cannot pull it, and goes on once it can", async () => {
+    const world = await startNine();
+    const end = cannotPull(world, ["node8", "node9"]);
 
-  expect(await monImages(world)).toEqual(["quay.io/ceph/ceph:v20.2.6"]);
-  expect(
-    world.kube.writes().filter(({ name }) => name.startsWith("rook-ceph-detect-version-")),
-  ).toEqual([]);
+    await change(world, { cephVersion: { image: patch } }, 30);
+
+    expect(await unready(world)).toEqual([]);
+    expect(await osdsBehind(world)).toHaveLength(2);
+    expect(await said(world)).toMatch(
+      /on node8 .*cannot pull its image.*waits: its node node8 has not run the new image yet/,
+    );
+    end();
+    await change(world, {}, 30);
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect(await trialJobs(world)).toEqual([]);
+  });
+
+  test("is pulled by five nodes at a time, first by those of the mons", async () => {
+    const world = await startNine();
+    await detect(world);
+    cannotPull(world, nine);
+
+    await change(world, {}, 5);
+
+    expect(await trialJobs(world)).toEqual(
+      nine.slice(0, 5).map((node) => `rook-ceph-detect-version-${node}`),
+    );
+    expect(await monImages(world)).toEqual([old]);
+  });
+
+  test("waits on a node that is away only with the daemons of that node", async () => {
+    const world = await startNine();
+    await world.kube.mergePatch(
+      Node,
+      { name: "node9" },
+      { metadata: { annotations: { [powerAnnotation]: "no-kubelet" } } },
+    );
+    await world.clock.advance(60_000);
+
+    await change(world, { cephVersion: { image: patch } }, 10);
+
+    expect(await monImages(world)).toEqual([patch]);
+    expect(await trialJobs(world)).not.toContain("rook-ceph-detect-version-node9");
+  });
+
+  test("holds back no change that keeps the image", async () => {
+    const world = await start();
+    await detect(world);
+    cannotPull(world, ["node1", "node2", "node3"]);
+    await change(world, {}, 2);
+
+    await change(world, { cephVersion: { image: old }, annotations: { osd: { team: "x" } } });
+
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect(await trialJobs(world)).toEqual([]);
+  });
+
+  test("cures a daemon that does not run, although its node has not tried it", async () => {
+    const world = await start();
+    await detect(world);
+    world.sim.faults.onStart(({ metadata, spec }) => {
+      if (spec?.containers[0]?.name === "cmd-reporter") return { type: "hang" };
+      const isFaulty = metadata.labels?.["mon"] === "a" && spec?.containers[0]?.image === old;
+      return isFaulty ? { type: "crash", exitCode: 1 } : undefined;
+    });
+    const [pod] = await world.kube.list(Pod, { labels: { mon: "a" } });
+    world.sim.controllers.crash({ ...key, name: pod?.metadata.name ?? "" }, "abort");
+
+    await change(world, {}, 6);
+
+    expect(await monImages(world)).toEqual([patch, old]);
+    expect(await unready(world)).toEqual([]);
+  });
+
+  test("keeps a gateway on its old image until its own node has run the new one", async () => {
+    const world = await start();
+    const onNode4 = structuredClone(onFirstThree);
+    onNode4.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms = [
+      { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values: ["node4"] }] },
+    ];
+    const store = { ...storeSpec(3), gateway: { port: 80, placement: onNode4 } };
+    await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", store));
+    await world.settle();
+    cannotPull(world, ["node4"]);
+
+    await change(world, { cephVersion: { image: patch } });
+    await world.reconcileOthers();
+
+    expect(await osdsBehind(world)).toEqual([]);
+    const { status } = (await world.kube.get(CephObjectStore, { ...key, name: "my-store" })) ?? {};
+    expect(JSON.stringify(status)).toContain("its node node4 has not run the new image yet");
+  });
 });

@@ -1,0 +1,34 @@
+import { sayObjects } from "../../text.ts";
+import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
+import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
+import type { SettingFields } from "../diagnosis/setting-fields.ts";
+import type { Trouble } from "../diagnosis/trouble.ts";
+import type { PodRefusal } from "./pod-refusal.ts";
+
+/** The trouble of a Deployment that keeps its template, because its new Pod would be refused. */
+export function refusedPodTrouble(refusal: PodRefusal, fields: SettingFields): Trouble {
+  const what = "is not updated, because the API server would refuse its new Pod";
+  switch (refusal.type) {
+    case "quotasUnknown":
+      return { what: "waits until others have their new Pods", since: undefined, help: "" };
+    case "quota": {
+      const { quota, resource, used, hard } = refusal.limit;
+      return {
+        what,
+        since: undefined,
+        detail: `ResourceQuota ${quota} has too little ${resource} left (${used} of ${hard} used)`,
+        help: `raise that quota, or lower ${fields.resources}`,
+      };
+    }
+    case "answer": {
+      const { message, limitRanges } = refusal;
+      const trouble = { ...rejectionTrouble(message, fields), what };
+      if (!limitRangeRefusal.test(message)) return trouble;
+      const cause =
+        limitRanges.length === 0
+          ? "the namespace's LimitRange"
+          : `LimitRange ${sayObjects(limitRanges)}`;
+      return { ...trouble, help: `change ${cause}, or set ${fields.resources} to fit it` };
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import { expect, test } from "@jest/globals";
+import { cutPower, live } from "../../../../../test/support/mon-world.ts";
+import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
+import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephError } from "../../../../ceph/ceph-error.ts";
+import { Deployment, Pod } from "../../../../kube/index.ts";
+
+const key = { namespace: "rook-ceph", name: "rook-ceph" };
+const nodes = ["node1", "node2", "node3", "node4", "node5", "node6"];
+const devices = Object.fromEntries(nodes.map((node) => [node, ["sdb"]]));
+
+const edit = (world: TestWorld, spec: CephClusterSpec) =>
+  world.kube.mergePatch(CephCluster, key, { spec });
+const withTeam = (team: string) => ({ annotations: { osd: { team } } });
+
+async function osdsOf({ kube }: TestWorld, team: string) {
+  const osds = await kube.list(Deployment, { labels: { app: "rook-ceph-osd" } });
+  return osds
+    .filter(({ spec }) => spec?.template.metadata?.annotations?.["team"] === team)
+    .map(({ status }) => (status?.readyReplicas ? "runs" : "lost"));
+}
+
+/** Only osd.0 survives the change to the team `bad`. */
+async function braked(): Promise<TestWorld> {
+  const world = await createSettledWorld({ nodes: 6, devices });
+  world.sim.faults.onStart(({ metadata: { annotations, labels } }) =>
+    annotations?.["team"] === "bad" && labels?.["ceph-osd-id"] !== "0"
+      ? { type: "crash", exitCode: 1 }
+      : undefined,
+  );
+  await edit(world, withTeam("bad"));
+  await live(world, 2100);
+  return world;
+}
+
+test("two lost OSDs stop a change that another has survived, and its revert brings them back", async () => {
+  const world = await braked();
+
+  expect(await osdsOf(world, "bad")).toEqual(["runs", "lost", "lost"]);
+  expect(await world.condition("Progressing")).toMatchObject({
+    status: "False",
+    message: expect.stringMatching(
+      /did not come back: osd\.2 is crash-looping.*osd\.1 is crash-looping.*remove OSDs whose disks are lost/,
+    ),
+  });
+  await edit(world, withTeam("good"));
+  await live(world, 300);
+  expect(await osdsOf(world, "good")).toEqual(nodes.map(() => "runs"));
+});
+
+test("the brake does not hold back the cure of an OSD that is out", async () => {
+  const world = await braked();
+  const cured = "rook-ceph-osd-2";
+  const host = (await world.kube.get(Deployment, { ...key, name: cured }))?.metadata.labels?.[
+    "topology-location-host"
+  ];
+  // a third OSD is lost, so that the brake stays when the second gets its own change
+  const [first] = await world.kube.list(Pod, { labels: { "ceph-osd-id": "0" } });
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.labels?.["ceph-osd-id"] === "0" ? { type: "crash", exitCode: 1 } : undefined,
+  );
+  world.sim.controllers.crash({ ...key, name: first?.metadata.name ?? "" }, "abort");
+  await live(world, 700);
+  const resources = { requests: { memory: "8Gi" } };
+  const own = nodes.map((name) => ({
+    name,
+    devices: [{ name: "sdb" }],
+    ...(name === host && { resources }),
+  }));
+
+  await edit(world, { storage: { nodes: own } });
+  await live(world, 30);
+
+  const { spec } = (await world.kube.get(Deployment, { ...key, name: cured })) ?? {};
+  expect(spec?.template.spec?.containers[0]?.resources).toEqual(resources);
+  expect(await osdsOf(world, "bad")).toHaveLength(3);
+});
+
+test("OSDs whose nodes fail long after they have come back stop no change", async () => {
+  const world = await createSettledWorld({
+    nodes: 8,
+    devices: {
+      node4: ["sdb", "sdc"],
+      ...Object.fromEntries([5, 6, 7, 8].map((n) => [`node${n}`, ["sdb"]])),
+    },
+  });
+  const hold = world.ceph.intercept(({ prefix, ids }) => {
+    const isEarly = Array.isArray(ids) && ids.every((id) => Number(id) < 3);
+    if (prefix === "osd ok-to-stop" && !isEarly)
+      throw new CephError("timedOut", prefix, "no answer");
+  });
+  await edit(world, withTeam("good"));
+  await live(world, 600);
+  expect(await osdsOf(world, "good")).toEqual(["runs", "runs", "runs"]);
+
+  await cutPower(world, "node4");
+  hold();
+  await live(world, 1000);
+
+  expect(await osdsOf(world, "good")).toHaveLength(6);
+});

@@ -1,0 +1,138 @@
+// The Jobs that try a new image on each node, before the roll-outs stop a daemon there.
+
+import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
+import { type CephImage, daemonFinder } from "../../../daemons/image/daemon-images.ts";
+import { nodesToTry, triedOn } from "../../../daemons/image/image-trial.ts";
+import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
+import { named } from "../../../daemons/lookups.ts";
+import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
+import { Deployment, jobEnd, jobRetryMs, type Node, type Stored } from "../../../kube/index.ts";
+import { recheck } from "../../../reconcile/pass/outcome.ts";
+import type { Act } from "../pass/act.ts";
+import { names } from "../pass/names.ts";
+import { blocked, done, type Outcome, waiting } from "../pass/outcome.ts";
+import type { World } from "../pass/world.ts";
+import { versionFields } from "../pods/daemon-types.ts";
+import { versionJob } from "./build.ts";
+import type { Trial } from "./decide.ts";
+import { sayTrial } from "./explain.ts";
+import { keepAsking, removeJob } from "./jobs.ts";
+
+/** So many nodes pull an image at a time, because registries limit their rates. */
+const mostAtOnce = (nodes: number): number => Math.max(5, Math.ceil(nodes / 10));
+
+/**
+ * The nodes with daemons that have another image, in the order in which the update reaches them.
+ */
+export function nodesBeforeUpdate(
+  world: Pick<World, "deployments" | "daemonTypes" | "nodes" | "pods">,
+  image: string,
+): Stored<Node>[] {
+  const types = world.daemonTypes.filter(({ hasOwnImage }) => hasOwnImage !== true);
+  const daemonOf = daemonFinder(types);
+  const behind = Map.groupBy(
+    world.deployments.filter((each) => requestedImageOf(each) !== image),
+    (each) => daemonOf(each)?.type,
+  );
+  const inOrder = types.flatMap(({ type }) =>
+    (behind.get(type) ?? [])
+      .flatMap((each) => nodesToTry(each, world))
+      .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
+  );
+  return [...new Set(inOrder)];
+}
+
+/** Runs the image once on each of these nodes that is ready, on a few at a time. */
+export async function tryOnNodes(
+  world: World,
+  act: Act,
+  nodes: readonly Stored<Node>[],
+): Promise<Trial> {
+  const { context, jobs } = world;
+  const tried = triedOn(jobs, context.spec.image);
+  const left = nodes
+    .filter((node) => !tried.has(hostnameOf(node)))
+    .map((node) => {
+      const hostname = hostnameOf(node);
+      const wanted = versionJob(context, hostname);
+      const { name } = wanted.metadata;
+      const job = named(jobs, name).find((each) => requestedImageOf(each) === context.spec.image);
+      return { hostname, name, wanted, job, isReady: isNodeReady(node) };
+    });
+  const begun = left.filter(({ isReady, job }) => isReady && job !== undefined);
+  const next = left
+    .filter(({ isReady, job }) => isReady && job === undefined)
+    .slice(0, Math.max(0, mostAtOnce(nodes.length) - begun.length));
+  // an old view may lack both the daemons' new image, and the Jobs that were deleted for it
+  const isOver = next.length > 0 && (await hasReachedAllDaemons(world, act));
+  const open: Trial["open"][number][] = [];
+  for (const { name, hostname, wanted } of isOver ? [] : [...begun, ...next])
+    open.push({ name, hostname, ...(await keepAsking(world, act, wanted, false)) });
+  const down: string[] = [];
+  for (const { name, hostname, job } of left.filter(({ isReady }) => !isReady))
+    if (job === undefined || jobEnd(job, "Failed") === undefined) down.push(hostname);
+    else
+      open.push({
+        name,
+        hostname,
+        trouble: jobTrouble(world, job, versionFields),
+        againMs: jobRetryMs,
+      });
+  return { nodes: nodes.length, left: left.length, open, down };
+}
+
+/** Whether every daemon has the wanted image in the API server. */
+async function hasReachedAllDaemons(world: World, { live }: Act): Promise<boolean> {
+  const { namespace, spec } = world.context;
+  const deployments = await live.list(Deployment, {
+    namespace,
+    labels: { rook_cluster: namespace },
+  });
+  return nodesBeforeUpdate({ ...world, deployments }, spec.image).length === 0;
+}
+
+/**
+ * Why the update to a new release may not begin; undefined if it may. All nodes must have run the
+ * image, because the mons cannot go back if a node then fails to run it, as one with an older CPU
+ * does.
+ */
+export function beforeNewRelease(
+  { context, now }: World,
+  image: CephImage,
+  trial: Trial,
+): Outcome | undefined {
+  const excused = context.spec.upgrade.continueUnhealthy ? trial.down.length : 0;
+  if (trial.left === excused) return undefined;
+  const awaited = excused === 0 ? trial : { ...trial, left: trial.left - excused, down: [] };
+  const message = sayTrial(image, awaited, now);
+  const isBlocked =
+    awaited.down.length > 0 || trial.open.some(({ againMs }) => againMs !== undefined);
+  return isBlocked
+    ? blocked("DetectingVersion", message, nextAttemptMs(trial))
+    : waiting("DetectingVersion", message, jobRetryMs);
+}
+
+/**
+ * The outcome of a trial beside the update. The roll-outs say which daemons wait for their nodes,
+ * so it reports only Jobs with a trouble.
+ */
+export function besideUpdate({ now }: World, image: CephImage, trial: Trial): Outcome {
+  return trial.open.every(({ trouble }) => trouble === undefined)
+    ? done
+    : blocked(
+        "DetectingVersion",
+        sayTrial(image, { ...trial, down: [] }, now),
+        nextAttemptMs(trial),
+      );
+}
+
+const nextAttemptMs = ({ open }: Trial): number =>
+  Math.max(recheck.change, Math.min(jobRetryMs, ...open.flatMap(({ againMs }) => againMs ?? [])));
+
+/** Deletes the Jobs of `tryOnNodes`. */
+export async function endTrial(world: World, act: Act): Promise<void> {
+  for (const job of world.jobs) if (isTrial(job.metadata.name)) await removeJob(act, job);
+}
+
+/** Whether a Job of this name is one of `tryOnNodes`. */
+export const isTrial = (name = ""): boolean => name.startsWith(`${names.versionJob}-`);

@@ -1,0 +1,114 @@
+import { inFile } from "../in-file.mjs";
+
+const engine = "src/daemons/rollout";
+const osds = "src/kinds/ceph-cluster/osd/rollout";
+const version = "src/kinds/ceph-cluster/version";
+const months = "test/crash/properties/months.test.ts";
+
+/** The guards that keep a daemon running unless Kubernetes can start it again. */
+export const mutants = [
+  ...inFile(`${version}/trial.ts`, `${version}/trial.test.ts`, [
+    [
+      "release-beside-a-failed-node",
+      "is switched off",
+      'jobEnd(job, "Failed") === undefined',
+      "true",
+    ],
+    [
+      "release-beside-a-node-that-is-down",
+      "waits for a node",
+      "context.spec.upgrade.continueUnhealthy ? trial.down.length : 0",
+      "trial.down.length",
+    ],
+    [
+      "restart-pulls-everywhere-at-once",
+      "five nodes",
+      "mostAtOnce(nodes.length) - begun.length",
+      "99",
+    ],
+  ]),
+  ...inFile("src/daemons/image/image-trial.ts", `${version}/trial.test.ts`, [
+    ["release-despite-a-failed-trial", "reaches no mon while", "job.status?.succeeded &&", ""],
+    [
+      "release-tried-with-another-image",
+      "is tried again",
+      "requestedImageOf(job) === image",
+      "true",
+    ],
+  ]),
+  ...inFile(`${engine}/roll-out.ts`, months, [
+    ["restart-on-a-node-without-the-image", "cannot pull", "!untried.has(daemon)", "true"],
+  ]),
+  ...inFile(`${engine}/fit-quotas.ts`, months, [
+    [
+      "restart-beyond-a-quota",
+      "a quota that appears",
+      "if (short !== undefined) {",
+      "if (false) {",
+    ],
+  ]),
+  ...inFile(`${engine}/pod-refusal.ts`, months, [
+    ["restart-with-an-invalid-pod", "a LimitRange that", '/" is invalid: |Priority', "/Priority"],
+  ]),
+  ...inFile(`${engine}/fit-quotas.ts`, `${engine}/pod-refusal.test.ts`, [
+    [
+      "restart-ignores-the-sum-of-a-batch",
+      "must fit a quota together",
+      "+ others + increase",
+      "+ increase",
+    ],
+    ["restart-counts-on-freed-quota", "no daemon counts on", "Math.max(0, increase)", "increase"],
+  ]),
+  ...inFile(`${engine}/pod-refusal.ts`, `${engine}/pod-refusal.test.ts`, [
+    [
+      "restart-despite-a-refused-replica-set",
+      "once a ReplicaSet",
+      "creationFailure(each) !== undefined",
+      "false",
+    ],
+    ["restart-trusts-unread-quotas", "without the right", "quotas === undefined", "false"],
+  ]),
+  ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
+    ["restart-of-all-halted-osds", "changes one of those", "halted.slice(0, 1)", "halted"],
+    [
+      "restart-before-the-first-runs",
+      "until the first stays",
+      "before.some(({ serves }) => serves)",
+      "false",
+    ],
+    ["restart-takes-a-kept-pod", "leaves a halted one", "state.keepsPod !== true &&", ""],
+    [
+      "restart-frees-quota-beside-a-lost-one",
+      "offers none of those",
+      "awaited.every(",
+      "awaited.some(",
+    ],
+  ]),
+  ...inFile(`${osds}/roll-out.ts`, `${osds}/halted.test.ts`, [
+    [
+      "restart-trusts-a-silent-kubelet",
+      "no longer reports",
+      "named(world.nodes, pod.spec?.nodeName).some(isNodeReady)",
+      "true",
+    ],
+  ]),
+  ...inFile(`${osds}/roll-out.ts`, `${osds}/limits.test.ts`, [
+    ["restart-frees-quota-unasked", "stops no OSD that PGs need", "if (!mustAsk && (", "if (("],
+  ]),
+  ...inFile(`${osds}/brake.ts`, `${osds}/brake.test.ts`, [
+    [
+      "restart-goes-on-after-one-success",
+      "another has survived",
+      "isByUpdate || suspects.includes(state)",
+      "suspects.includes(state)",
+    ],
+  ]),
+  ...inFile(`${osds}/roll-out.ts`, `${osds}/brake.test.ts`, [
+    [
+      "restart-brake-withholds-a-cure",
+      "does not hold back",
+      "asked.states.some(awaitsCure)",
+      "false",
+    ],
+  ]),
+];

@@ -60,6 +60,12 @@ export function edit(life: Life, spec: CephClusterSpec): void {
   life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
 }
 
+/** The user asks for the next patch release of Ceph. */
+export function patchCeph(life: Life): void {
+  const patch = Number(life.cluster.spec.cephVersion?.image?.split(".").at(-1)) + 1;
+  edit(life, { cephVersion: { image: `quay.io/ceph/ceph:v20.2.${patch}` } });
+}
+
 /** Gives whether the drain has ended; the user gives it up after an hour. */
 export function* drained(life: Life, name: string): Generator<() => boolean, boolean> {
   life.note(`${name} is drained`);

@@ -68,6 +68,7 @@ const lastingFacts = (life: Life) => [
   stageOf(life),
   ...brokenParts(life),
   ...cordonsOf(life),
+  ...(life.unkindness === undefined ? [] : [life.unkindness.named]),
   ...(movesData(life) ? [] : [dataRests]),
   ...(copiesData(life) ? [dataIsCopied] : []),
   canWrite(life) ? clientsWrite : clientsWait,
@@ -171,6 +172,18 @@ function faultIsNamed({ life, status, deeds, unanswered, ageOf }: Case): string 
   return isNamed ? undefined : "its first problem does not name what is broken";
 }
 
+function obstacleIsNamed({ life, status, deeds, unanswered, ageOf }: Case): string | undefined {
+  const { unkindness, cluster, hardware } = life;
+  if (unkindness === undefined || deeds.length > 1 || unanswered !== undefined) return undefined;
+  const isAtRest =
+    !movesData(life) && ageOf(stageOf(life)) > hardware.pullMs + hardware.osdBootMs + minute;
+  if (!isAtRest || ageOf(unkindness.named) < 2 * minute || cluster.status?.phase === "Ready")
+    return undefined;
+  if (!asksForHelp(status)) return "Kubernetes holds up an update, but it asks for no help";
+  const isNamed = JSON.stringify(status.problems).includes(unkindness.named);
+  return isNamed ? undefined : "Kubernetes holds up an update, but it does not name the cause";
+}
+
 const rules = [
   outageIsTold,
   outageHasWaitingClients,
@@ -181,6 +194,7 @@ const rules = [
   progressEnds,
   workNeedsNoHelp,
   faultIsNamed,
+  obstacleIsNamed,
 ];
 
 /** What is wrong with an answer; empty if no rule objects. */

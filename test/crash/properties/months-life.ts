@@ -8,6 +8,7 @@ import type { CephPace, SimState } from "../../../src/simceph/state/sim-state.ts
 import type { PodTiming } from "../../../src/simkube/controllers/pod-behaviour.ts";
 import { type TypedStore, typedStore } from "../../../src/simkube/controllers/sim-kinds.ts";
 import type { Drain } from "../../support/drain-node.ts";
+import type { WebhookFault } from "../../support/namespace-limits.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../../support/test-world.ts";
 import { namespace, readySite, type Site } from "./months-site.ts";
 
@@ -40,6 +41,14 @@ export interface Watcher {
   check(ms: number): void;
 }
 
+/** What keeps new Pods from running. `named` is the word by which a diagnosis names it. */
+export interface Unkindness {
+  readonly type: "quota" | "limitRange" | WebhookFault | "registry";
+  readonly named: string;
+  /** The nodes that cannot pull. */
+  readonly nodes?: readonly string[];
+}
+
 const clusterKey = { namespace, name: "rook-ceph" };
 
 /** A cluster that lives: its operator runs, users go about their errands, and hardware fails. */
@@ -63,11 +72,14 @@ export class Life {
   joined = 0;
   /** What happened, for the report of a failure. */
   readonly diary: string[] = [];
-  watcher: Watcher | undefined;
+  unkindness: Unkindness | undefined;
+  watchers: readonly Watcher[] = [];
   afterStep: (() => Promise<void>) | undefined;
   readonly site: Site;
   readonly hardware: Hardware;
   world: TestWorld;
+  /** Each node's name with each image that it has started. */
+  #pulled = new Set<string>();
   #errands = new Map<Errand, number | (() => boolean)>();
   /** The store's version after the last pass, and when the next is due. */
   #pass = { version: "", at: 0 };
@@ -164,7 +176,7 @@ export class Life {
       if (isSkipped) await this.#skipTo(until - hour);
       else await this.#step(until);
       await this.#lookAtCeph();
-      this.watcher?.check(isSkipped ? 0 : this.now - before);
+      for (const watcher of this.watchers) watcher.check(isSkipped ? 0 : this.now - before);
       await this.afterStep?.();
     }
   }
@@ -252,14 +264,20 @@ export class Life {
     this.world.sim.stop();
     this.world = await worldFrom({ ...this.world.save(), now }, this.hardware);
     this.#furnish();
-    this.watcher?.enter();
+    for (const watcher of this.watchers) watcher.enter();
     await this.world.clock.advance(this.hardware.pullMs + minute);
     this.#calm.since = now - hour;
   }
 
   #furnish(): void {
     this.world.ceph.setPace(this.hardware);
-    this.world.sim.faults.onStart(({ metadata, spec }) => {
+    const pullOf = ({ spec }: Pod) => `${spec?.nodeName} ${spec?.containers[0]?.image}`;
+    if (this.#pulled.size === 0) this.#pulled = new Set(this.user.list(Pod).map(pullOf));
+    this.world.sim.faults.onStart((pod) => {
+      const { metadata, spec } = pod;
+      if (this.unkindness?.nodes?.includes(spec?.nodeName ?? "") && !this.#pulled.has(pullOf(pod)))
+        return { type: "noImage", message: "502 Bad Gateway" };
+      this.#pulled.add(pullOf(pod));
       const uuid =
         spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_OSD_UUID")?.value ?? "";
       if (this.deadDisks.has(uuid)) return { type: "crash", exitCode: 1, log: diskError };

@@ -197,6 +197,8 @@ function deadOsds(life: Life): Lasting[] {
     ceph.mgrs.length > 0 &&
     pgStates(ceph).every(({ state_name }) => state_name === "active+clean");
   if (!isClean || !life.user.list(Node).every(isInService) || life.isUpdateBad) return [];
+  // no OSD is removed while an update is unfinished
+  if (life.unkindness !== undefined) return [];
   const dead = [...ceph.osds.values()].filter((osd) => life.deadDisks.has(osd.uuid) && !osd.in);
   return dead.map(({ id }) => [
     `osd.${id} is dead and stays, although Ceph has copied its data`,
@@ -234,7 +236,7 @@ function absentMons(life: Life, lasted: ReadonlyMap<string, number>): Lasting[] 
     .some((node) => isInService(node) && !taken.has(node.metadata.name));
   return monsOut(life).flatMap(([id, node]): Lasting[] => [
     [outOfQuorum(id), Number.POSITIVE_INFINITY],
-    ...(hasSpare && !hasPower(node)
+    ...(hasSpare && !hasPower(node) && life.unkindness === undefined
       ? [[`mon.${id} is not replaced, although a node is free`, hour] as const]
       : []),
   ]);

@@ -55,6 +55,15 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     hardware: { ...hardware, pullMs: 3 * minute },
     deeds: [{ ...deed("update", 0, 2 * minute), which: 0 }, deed("maintenance")],
   },
+  "a quota that appears in the middle of an update": {
+    site: { ...site, osdsEach: 2 },
+    deeds: [{ ...deed("quotaAppears"), which: 5 }],
+  },
+  "a LimitRange that makes the mons' Pods invalid": {
+    deeds: [{ ...deed("limitRangeAppears"), which: 0 }],
+  },
+  "a webhook that denies all Pods": { deeds: [{ ...deed("webhookRefusesPods"), which: 16 }] },
+  "two nodes that cannot pull": { deeds: [{ ...deed("registryFails"), which: 4 }] },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };

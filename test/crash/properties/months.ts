@@ -17,6 +17,7 @@ import {
   isFree,
   loseNode,
   nodeOf,
+  patchCeph,
   power,
 } from "./months-deeds.ts";
 import { fenceErrands } from "./months-fences.ts";
@@ -34,6 +35,8 @@ import {
 import { lacksOf, watchNeeds } from "./months-needs.ts";
 import { boundOn, growFromOneNode, shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
+import { watchStops } from "./months-stops.ts";
+import { unkindErrands } from "./months-unkind.ts";
 
 /** Something that happens to a cluster. */
 export interface Deed extends Choice {
@@ -132,6 +135,7 @@ const errands = {
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
   ...fenceErrands,
   ...shapeErrands,
+  ...unkindErrands,
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
     for (let n = 0; n < life.nodes.length; n += 1)
@@ -157,14 +161,9 @@ const errands = {
   },
   newDisk: (life: Life, { which }: Deed) => addDisk(life, nodeOf(life, which)),
   *update(life: Life, { which }: Deed): Errand {
-    const patch = Number(life.cluster.spec.cephVersion?.image?.split(".").at(-1)) + 1;
     const memory = `${3 + (which % 4)}Gi`;
-    edit(
-      life,
-      which % 2
-        ? { resources: { osd: { requests: { memory } } } }
-        : { cephVersion: { image: `quay.io/ceph/ceph:v20.2.${patch}` } },
-    );
+    if (which % 2) edit(life, { resources: { osd: { requests: { memory } } } });
+    else patchCeph(life);
     yield 0;
   },
   /**
@@ -213,7 +212,7 @@ export interface Run {
 export async function livesThrough(run: Run): Promise<number> {
   const { site, hardware, deeds } = run;
   const life = await Life.begin(site, hardware);
-  life.watcher = watchNeeds(life);
+  life.watchers = [watchNeeds(life), watchStops(life)];
   const judge = new Judge(life, run.turns);
   life.afterStep = () => judge.takeTurn();
   try {

@@ -13,6 +13,7 @@ import {
   brokenParts,
   canWrite,
   copiesData,
+  hasStuckApplication,
   holdsVolume,
   indispensableNodes,
   isReportOutdated,
@@ -118,11 +119,13 @@ function brokenPartNeedsHelp({ life, status, deeds, ageOf }: Case): string | und
   return hasNodeFailed ? "a node has failed, but it says progress" : undefined;
 }
 
-function wholeClusterNeedsNoHelp({ status, unanswered, ageOf }: Case): string | undefined {
+function wholeClusterNeedsNoHelp({ life, status, unanswered, ageOf }: Case): string | undefined {
   if (!asksForHelp(status) || ageOf(allIsWhole) <= minute) return undefined;
   // a Ceph that does not answer is a fault of its own
   if (unanswered !== undefined && admitsBlindness(status) && status.state === "fault")
     return undefined;
+  // an application can fail beside a whole cluster
+  if (status.problems[0]?.isOfTenant && hasStuckApplication(life)) return undefined;
   return "it asks for help, but the cluster is whole";
 }
 

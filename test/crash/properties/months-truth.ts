@@ -2,11 +2,12 @@
 // diagnosis, the hazards or `src/capacity`, so that it cannot share their mistakes.
 
 import { isDeepStrictEqual } from "node:util";
-import { Deployment, Job, Node, PersistentVolumeClaim } from "../../../src/kube/kinds.ts";
+import { Deployment, Job, Node, PersistentVolumeClaim, Pod } from "../../../src/kube/kinds.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { reportedPgs } from "../../../src/simceph/state/pg-reports.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import { hasPower } from "../../../src/simkube/controllers/nodes.ts";
+import { isReady } from "../live-daemons.ts";
 import { poolsThatNeed } from "../pgs-that-need.ts";
 import type { Life } from "./months-life.ts";
 import { lacksOf } from "./months-needs.ts";
@@ -34,6 +35,10 @@ export const holdsVolume = ({ user }: Life): boolean =>
   user
     .list(Node)
     .some((node) => !hasPower(node) && (node.status?.volumesAttached ?? []).length > 0);
+
+/** Whether the Pod of an application does not run, as on a node without the CSI driver. */
+export const hasStuckApplication = ({ user }: Life): boolean =>
+  user.list(Pod).some((pod) => pod.metadata.namespace !== namespace && !isReady(pod));
 
 /** The nodes whose loss would stop a pool or the quorum; none with OSDs on fewer than three. */
 export function indispensableNodes(life: Life): string[] {

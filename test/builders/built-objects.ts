@@ -344,7 +344,7 @@ export const builtObjects: BuiltObjects = {
     namespaceProfile(radosNamespace, csiSecrets),
   ),
   "budget-of-mons": built(monBudget, plain, 1),
-  "budget-of-mgrs": built(mgrBudget, plain),
+  "budget-of-mgrs": built(mgrBudget, plain, 1),
   "budget-of-osds": built(osdBudget, plain, 1),
   "budget-of-osds-of-a-zone": built(blockingOsdBudget, plain, "zone", "a"),
   "version-job": built(versionJob, plain),

@@ -6,6 +6,7 @@ import {
   type Kube,
   LimitRange,
   Pod,
+  PodDisruptionBudget,
   ResourceQuota,
   rejectionOf,
 } from "../../src/kube/index.ts";
@@ -85,7 +86,7 @@ const requesting = (cpu: string, memory: string) => ({ requests: { cpu, memory }
 
 /** How the simulated and the real Kubernetes keep new Pods from running. */
 export function newPodsContract(open: () => NewPodsSubject): void {
-  test("a quota counts the present Pod in a dry run, and leaves a Deployment without a Pod", async () => {
+  test("a quota counts the present Pod in a dry run, and leaves a Deployment without a Pod, which no budget expects", async () => {
     const subject = open();
     const { kube, until } = subject;
     const namespace = "with-quota";
@@ -94,6 +95,16 @@ export function newPodsContract(open: () => NewPodsSubject): void {
     await deploy(requesting("30m", "32Mi"));
     await untilReady();
     await kube.create(ResourceQuota, quotaOf(namespace, hard));
+    const budget = { namespace, name: "daemon" };
+    await kube.create(PodDisruptionBudget, {
+      apiVersion: "policy/v1",
+      kind: "PodDisruptionBudget",
+      metadata: budget,
+      spec: { maxUnavailable: 1, selector: { matchLabels: { app: "daemon" } } },
+    });
+    const expectedByBudget = async () =>
+      (await kube.get(PodDisruptionBudget, budget))?.status?.expectedPods;
+    await until(async () => expect(await expectedByBudget()).toBe(1));
 
     await until(async () =>
       expect((await kube.get(ResourceQuota, { namespace, name: "team" }))?.status).toEqual({
@@ -112,6 +123,7 @@ export function newPodsContract(open: () => NewPodsSubject): void {
     );
     await deploy(requesting("60m", "32Mi"));
     await untilRefused("exceeded quota: team, requested: requests.cpu=60m");
+    await until(async () => expect(await expectedByBudget()).toBe(0));
     await deploy(requesting("50m", "32Mi"));
     await untilReady();
   });

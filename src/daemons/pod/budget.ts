@@ -1,6 +1,7 @@
-import type { Named, PodDisruptionBudget } from "../../kube/index.ts";
+import type { Deployment, Named, PodDisruptionBudget } from "../../kube/index.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
+import { creationFailure } from "./pods.ts";
 
 /** Terms of a PodDisruptionBudget. */
 export interface BudgetTerms {
@@ -29,4 +30,12 @@ export function budgetOf(
       unhealthyPodEvictionPolicy: "AlwaysAllow",
     },
   };
+}
+
+/**
+ * Whether a budget with `maxUnavailable` misses this daemon while it is away. Kubernetes finds the
+ * expected Pods through those that exist, so it misses no daemon whose Pod it refuses to create.
+ */
+export function isExpectedByBudgets(deployment: Deployment): boolean {
+  return deployment.spec?.replicas !== 0 && creationFailure(deployment) === undefined;
 }

@@ -1,8 +1,9 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { isExpectedByBudgets } from "../../../daemons/pod/budget.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
-import { isReady } from "../../../daemons/pod/pods.ts";
+import { creationFailure, isReady } from "../../../daemons/pod/pods.ts";
 import {
   type Deployment,
   deleteStored,
@@ -63,8 +64,10 @@ export async function ensureBudgets(
     );
   else await remove(world, act, names.monBudget);
   if (managePodBudgets && context.spec.mgr.count > 1) {
+    const mgrs = ofApp(apps.mgr);
+    const isOneRefused = mgrs.some((each) => creationFailure(each) !== undefined);
     // before the first mgr there is nothing to protect
-    if (ofApp(apps.mgr).length > 0) await apply(mgrBudget(context));
+    if (mgrs.length > 0) await apply(mgrBudget(context, isOneRefused ? 0 : 1));
   } else await remove(world, act, names.mgrBudget);
   return withRejections(done, "StepFailed", rejected);
 }
@@ -90,7 +93,7 @@ async function remove(world: World, act: Act, name: string): Promise<void> {
 /**
  * How many mon Pods may be unavailable, as the value for a budget: one of three, two of five or
  * more, minus every mon that is out of quorum although Kubernetes counts its Pod as available or
- * expects no Pod. Kubernetes itself subtracts missing Pods. While Ceph does not answer, the result
+ * expects no Pod. Kubernetes itself subtracts Pods that are not ready. While Ceph does not answer, the result
  * never exceeds the existing budget.
  */
 export function monAllowance(world: {
@@ -110,7 +113,7 @@ export function monAllowance(world: {
   const uncounted = [...ids, ...(world.externalIds ?? [])].filter((id) => {
     if (quorum.includes(id)) return false;
     const deployment = deployments.find(({ metadata }) => metadata.labels?.["mon"] === id);
-    const isExpected = deployment !== undefined && (deployment.spec?.replicas ?? 1) > 0;
+    const isExpected = deployment !== undefined && isExpectedByBudgets(deployment);
     return !isExpected || pods.some((pod) => pod.metadata.labels?.["mon"] === id && isReady(pod));
   });
   return Math.max(0, base - uncounted.length);

@@ -14,9 +14,12 @@ export function monBudget(
   return budget(context, names.monBudget, appLabels(apps.mon, context.namespace), maxUnavailable);
 }
 
-/** Allows one mgr to be down; for clusters with a standby. */
-export function mgrBudget(context: BuildContext): Named<PodDisruptionBudget> {
-  return budget(context, names.mgrBudget, appLabels(apps.mgr, context.namespace), 1);
+/** Allows this many mgrs to be down; for clusters with a standby. */
+export function mgrBudget(
+  context: BuildContext,
+  maxUnavailable: number,
+): Named<PodDisruptionBudget> {
+  return budget(context, names.mgrBudget, appLabels(apps.mgr, context.namespace), maxUnavailable);
 }
 
 /** Allows this many OSDs to be down, on any node. */

@@ -1,5 +1,6 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
+import { isExpectedByBudgets } from "../../../daemons/pod/budget.ts";
 import { isReady } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, matchesAffinity } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { Deployment, Node, Pod, Stored } from "../../../kube/index.ts";
@@ -77,7 +78,7 @@ export function osdOutages(
         hostname,
         domain: labels?.[topologyLabel(domainType)],
         isAway: known?.up !== 1 || !serving.has(String(id)),
-        lacksPod: deployment.spec?.replicas !== 0 && !serving.has(String(id)),
+        lacksPod: isExpectedByBudgets(deployment) && !serving.has(String(id)),
         data,
         upAt: known?.up_from,
         downAt:

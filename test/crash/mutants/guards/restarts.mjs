@@ -111,4 +111,17 @@ export const mutants = [
       "false",
     ],
   ]),
+  ...inFile(
+    "src/kinds/ceph-cluster/drain/budgets.ts",
+    "src/kinds/ceph-cluster/drain/refused-pods.test.ts",
+    [["drain-misses-a-refused-mgr", "another mgr", "isOneRefused ? 0 : 1", "1"]],
+  ),
+  ...inFile("src/daemons/pod/budget.ts", "src/kinds/ceph-cluster/drain/refused-pods.test.ts", [
+    [
+      "drain-misses-a-refused-mon",
+      "another mon",
+      "&& creationFailure(deployment) === undefined",
+      "",
+    ],
+  ]),
 ];

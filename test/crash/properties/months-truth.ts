@@ -61,6 +61,11 @@ export function missedNodes(life: Life): string[] {
   const homes = life.user
     .list(Deployment, namespace)
     .filter(({ spec }) => spec?.replicas !== 0)
+    // a mon that has left the monmap keeps its Deployment until the next pass
+    .filter(
+      ({ metadata: { labels: { mon } = {} } }) =>
+        mon === undefined || life.ceph.mons.some(({ name }) => name === mon),
+    )
     .map(({ spec }) => spec?.template.spec?.nodeSelector?.["kubernetes.io/hostname"]);
   return life.nodes.filter((name) => homes.includes(name) && !hasPower(life.node(name)));
 }

@@ -252,8 +252,11 @@ function deleteDeadClaims(life: Life): void {
   for (const [uuid, name] of life.deadDisks) {
     const claim =
       name === undefined ? undefined : life.user.get(PersistentVolumeClaim, { namespace, name });
-    if (claim !== undefined && ![...life.ceph.osds.values()].some((osd) => osd.uuid === uuid))
-      life.user.remove(PersistentVolumeClaim, claim);
+    if (claim === undefined || [...life.ceph.osds.values()].some((osd) => osd.uuid === uuid))
+      continue;
+    life.user.remove(PersistentVolumeClaim, claim);
+    // the claim of its successor may get the same name
+    life.deadDisks.set(uuid, undefined);
   }
 }
 

@@ -71,6 +71,11 @@ describe("a Pod with readOnly", () => {
 
   test.each<[string, object, object]>([
     ["a CSI driver's disk, although in its mounts", reader, disk],
+    [
+      "a disk whose driver may ignore csi.readOnly",
+      reader,
+      { ...disk, csi: { ...csi, readOnly: true } },
+    ],
     ["a CSI driver's disk, although in its source", bySource, disk],
     [
       "a disk with a mode for writers",
@@ -88,7 +93,6 @@ describe("a Pod with readOnly", () => {
   });
 
   test.each<[string, object, object]>([
-    ["a disk that is attached read-only", reader, { ...disk, csi: { ...csi, readOnly: true } }],
     ["a disk for readers alone", reader, { csi, accessModes: ["ReadOnlyMany"] }],
     ["an iSCSI disk, if in its source", bySource, inTree({ iscsi: {} })],
     ["a file system for many nodes", reader, { csi, accessModes: ["ReadWriteMany"] }],

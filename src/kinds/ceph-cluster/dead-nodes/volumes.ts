@@ -164,7 +164,8 @@ function networkVolumesOf(pod: Stored<Pod>): string[] {
  * 2. That is enough for a shared file system.
  * 3. The node mounts the file system of a block volume for writing before it gives it to the Pod,
  *    unless it has attached the volume read-only. A CSI driver learns that from the
- *    PersistentVolume, and the plugins in the kubelet from the Pod's source.
+ *    access mode, and the plugins in the kubelet from the Pod's source. `csi.readOnly` reaches
+ *    only drivers with the capability PUBLISH_READONLY.
  */
 function onlyReadsClaim(pod: Pod, alias: string, volume: PersistentVolume): boolean {
   const isSourceReadOnly = hasReadOnlySource(pod, alias);
@@ -172,7 +173,7 @@ function onlyReadsClaim(pod: Pod, alias: string, volume: PersistentVolume): bool
   if (isSharedFilesystem(volume)) return true;
   const { csi, accessModes = [] } = volume.spec ?? {};
   if (csi === undefined) return isSourceReadOnly;
-  return csi.readOnly === true || accessModes.join() === "ReadOnlyMany";
+  return accessModes.join() === "ReadOnlyMany";
 }
 
 /** Of a foreign CSI driver, only an access mode shows that. */

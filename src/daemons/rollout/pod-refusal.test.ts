@@ -101,11 +101,14 @@ test("a policy counts if it accepts the present Pod", async () => {
   expect(await refused([change("a", "1Gi", { team: "x" })], { refuses })).toEqual({ a: "answer" });
 });
 
-test("a policy that refuses every Pod counts once a ReplicaSet gets no Pod", async () => {
-  const conditions = [{ type: "ReplicaFailure", status: "True", message: denial }];
+test.each([
+  ["the same policy", denial, "answer"],
+  ["a quota", exceeded("3Gi"), undefined],
+])("a policy against every Pod, once a ReplicaSet is refused by %s", async (_by, message, type) => {
+  const conditions = [{ type: "ReplicaFailure", status: "True", message }];
   const others = [{ ...change("b").found, status: { conditions } }];
 
-  expect(await refused([change("a")], { refuses: () => denial, others })).toEqual({ a: "answer" });
+  expect(await refused([change("a")], { refuses: () => denial, others })).toEqual({ a: type });
 });
 
 function quota(used: string, hard: string, spec = {}) {
@@ -123,6 +126,12 @@ test("no daemon counts on what another one of its batch frees", async () => {
   const batch = [change("a", "0"), change("b", "2Gi"), change("c", "2Gi")];
 
   expect(await refused(batch, { quotas: [quota("3Gi", "4Gi")] })).toEqual({ c: "batch" });
+});
+
+test("a quota counts although a policy keeps the dry run from reaching it", async () => {
+  const server = { refuses: () => denial, quotas: [quota("5Gi", "5Gi")] };
+
+  expect(await refused([change("a", "2Gi")], server)).toEqual({ a: "quota" });
 });
 
 test("a quota counts although the dry run names only another one", async () => {

@@ -75,7 +75,12 @@ export async function podRefusals(
   const replacements = tried
     .filter(({ answer }) => answer.refusal === undefined)
     .map(({ change, answer }) => replacementOf(change, answer));
-  return new Map([...refused, ...(await quotaRefusals(seen, clients, replacements))]);
+  // a dry run that passes has checked all quotas, but only for that one Pod
+  const arePodsChecked =
+    replacements.flatMap(({ present }) => present).length <= 1 &&
+    tried.every(({ answer }) => answer.pod !== undefined || answer.refusal !== undefined);
+  const short = arePodsChecked ? [] : await quotaRefusals(seen, clients, replacements);
+  return new Map([...refused, ...short]);
 }
 
 /** Whether a refusal lasts, and does not end once the rest of the batch has its new Pods. */
@@ -106,8 +111,7 @@ async function ask(seen: Seen, clients: Clients, change: RunningChange): Promise
   if (why === undefined) return pod === undefined ? {} : { pod };
   const exceeded = exceededLimits(why);
   if (exceeded.length > 0) return { exceeded };
-  const hitsReplicaSets =
-    forAnyone.test(why) || seen.deployments.some((each) => creationFailure(each) !== undefined);
+  const hitsReplicaSets = forAnyone.test(why) || refusesReplicaSet(why, seen);
   // a policy that also refuses the Pod that runs may concern only the operator, who asks here
   if (!hitsReplicaSets && found !== undefined) {
     const { why: ofPresent } = await tryPod(kube, found, present);
@@ -117,6 +121,16 @@ async function ask(seen: Seen, clients: Clients, change: RunningChange): Promise
   if ((await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) !== undefined) return {};
   const limitRanges = await limitRangesBehind(why, seen, clients);
   return { refusal: { type: "answer", message: why, limitRanges } };
+}
+
+/** Whether the webhook or policy behind this refusal also keeps a Deployment from its Pod. */
+function refusesReplicaSet(why: string, { deployments }: Seen): boolean {
+  const [policy] =
+    /admission webhook "[^"]*" denied|ValidatingAdmissionPolicy '[^']*'/.exec(why) ?? [];
+  return (
+    policy !== undefined &&
+    deployments.some((each) => creationFailure(each)?.message.includes(policy))
+  );
 }
 
 /** Tries a Pod with the Deployment's template; `why` is the API server's refusal. */
@@ -191,9 +205,6 @@ async function quotaRefusals(
   clients: Clients,
   batch: readonly Replacement[],
 ): Promise<(readonly [string, PodRefusal])[]> {
-  const pods = batch.reduce((sum, { present }) => sum + present.length, 0);
-  // the dry run of a single Pod has checked all quotas
-  if (pods <= 1 && batch.every(({ exceeded }) => exceeded.length === 0)) return [];
   const quotas = await listIfAllowed(ResourceQuota, seen, clients);
   const shortages = shortagesOf(batch, quotas ?? []);
   const unsure =

@@ -36,8 +36,10 @@ function serves({ ceph }: Life, deployment: Deployment): boolean {
 function foreseeable(life: Life): Unkindness | undefined {
   const { unkindness, user } = life;
   const deployments = user.list(Deployment, namespace);
+  const isDenied = ({ status }: Deployment) =>
+    status?.conditions?.some(({ message }) => message?.includes("denied the request")) === true;
   // such a webhook looks like a policy against the operator alone, until a ReplicaSet meets it
-  if (unkindness?.type === "denies" && !deployments.some(isRefused)) return undefined;
+  if (unkindness?.type === "denies" && !deployments.some(isDenied)) return undefined;
   // a daemon without a Pod may take the quota that a stop frees
   const isContested = deployments.some((each) => podsOf(life, each).length === 0);
   return unkindness?.type === "quota" && isContested ? undefined : unkindness;
@@ -80,7 +82,7 @@ export function watchStops(life: Life): Watcher {
       life.world.sim.store.subscribe(({ kind }, { object, before }) => {
         if (kind !== "Deployment" || before === undefined) return;
         const old = before as Deployment;
- const now = object as Deployment;
+        const now = object as Deployment;
         const isChange = !isDeepStrictEqual(old.spec?.template, now.spec?.template);
         if (isChange && serves(life, old)) judge(old, now);
       });

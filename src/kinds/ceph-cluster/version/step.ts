@@ -40,7 +40,7 @@ import { keepAsking } from "./jobs.ts";
 import {
   beforeNewRelease,
   besideUpdate,
-  endTrial,
+  endTrials,
   isTrial,
   nodesBeforeUpdate,
   tryOnNodes,
@@ -95,7 +95,7 @@ async function judgeImage(
   found: FoundVersion,
 ): Promise<{ readonly refusal?: Outcome | undefined; readonly ofTrial?: Outcome }> {
   const nodes = world.context.spec.upgrade.skipChecks ? [] : nodesBeforeUpdate(world, found.image);
-  if (nodes.length === 0) await endTrial(world, act);
+  await endTrials(world, act, nodes);
   const refusal = await refusalFor(world, act, found);
   if (refusal !== undefined || nodes.length === 0) return { refusal };
   const trial = await tryOnNodes(world, act, nodes);

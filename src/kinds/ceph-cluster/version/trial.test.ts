@@ -242,6 +242,7 @@ describe("the image of a patch release", () => {
 
     expect(await unready(world)).toEqual([]);
     expect(await osdsBehind(world)).toHaveLength(2);
+    expect(await trialJobs(world)).toHaveLength(2);
     expect(await said(world)).toMatch(
       /on node8 .*cannot pull its image.*waits: its node node8 has not run the new image yet/,
     );

@@ -5,6 +5,7 @@ import { type CephImage, daemonFinder } from "../../../daemons/image/daemon-imag
 import { nodesToTry, triedOn } from "../../../daemons/image/image-trial.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { named } from "../../../daemons/lookups.ts";
+import { boundTo } from "../../../daemons/pod/pods.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
 import { Deployment, jobEnd, jobRetryMs, type Node, type Stored } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
@@ -64,9 +65,12 @@ export async function tryOnNodes(
     .filter(({ isReady, job }) => isReady && job === undefined)
     .slice(0, Math.max(0, mostAtOnce(nodes.length) - begun.length));
   // an old view may lack both the daemons' new image, and the Jobs that were deleted for it
-  const isOver = next.length > 0 && (await hasReachedAllDaemons(world, act));
+  const behind = next.length === 0 ? [] : await hostnamesBehindNow(world, act);
   const open: Trial["open"][number][] = [];
-  for (const { name, hostname, wanted } of isOver ? [] : [...begun, ...next])
+  for (const { name, hostname, wanted } of [
+    ...begun,
+    ...next.filter(({ hostname }) => behind.includes(hostname)),
+  ])
     open.push({ name, hostname, ...(await keepAsking(world, act, wanted, false)) });
   const down: string[] = [];
   for (const { name, hostname, job } of left.filter(({ isReady }) => !isReady))
@@ -81,14 +85,14 @@ export async function tryOnNodes(
   return { nodes: nodes.length, left: left.length, open, down };
 }
 
-/** Whether every daemon has the wanted image in the API server. */
-async function hasReachedAllDaemons(world: World, { live }: Act): Promise<boolean> {
+/** The nodes with daemons that lack the wanted image in the API server. */
+async function hostnamesBehindNow(world: World, { live }: Act): Promise<string[]> {
   const { namespace, spec } = world.context;
   const deployments = await live.list(Deployment, {
     namespace,
     labels: { rook_cluster: namespace },
   });
-  return nodesBeforeUpdate({ ...world, deployments }, spec.image).length === 0;
+  return nodesBeforeUpdate({ ...world, deployments }, spec.image).map(hostnameOf);
 }
 
 /**
@@ -129,9 +133,18 @@ export function besideUpdate({ now }: World, image: CephImage, trial: Trial): Ou
 const nextAttemptMs = ({ open }: Trial): number =>
   Math.max(recheck.change, Math.min(jobRetryMs, ...open.flatMap(({ againMs }) => againMs ?? [])));
 
-/** Deletes the Jobs of `tryOnNodes`. */
-export async function endTrial(world: World, act: Act): Promise<void> {
-  for (const job of world.jobs) if (isTrial(job.metadata.name)) await removeJob(act, job);
+/**
+ * Deletes the Jobs of `tryOnNodes`, except those on the nodes that still need them. A finished Job
+ * may count against a quota.
+ */
+export async function endTrials(
+  world: World,
+  act: Act,
+  needing: readonly Stored<Node>[],
+): Promise<void> {
+  const kept = new Set(needing.map(hostnameOf));
+  for (const job of world.jobs)
+    if (isTrial(job.metadata.name) && !kept.has(boundTo(job) ?? "")) await removeJob(act, job);
 }
 
 /** Whether a Job of this name is one of `tryOnNodes`. */

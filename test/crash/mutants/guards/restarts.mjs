@@ -63,8 +63,8 @@ export const mutants = [
     [
       "restart-despite-a-refused-replica-set",
       "once a ReplicaSet",
-      "creationFailure(each) !== undefined",
-      "false",
+      "|| refusesReplicaSet(why, seen)",
+      "",
     ],
     ["restart-trusts-unread-quotas", "without the right", "quotas === undefined", "false"],
   ]),
@@ -96,6 +96,12 @@ export const mutants = [
     ["restart-frees-quota-unasked", "stops no OSD that PGs need", "if (!mustAsk && (", "if (("],
   ]),
   ...inFile(`${osds}/brake.ts`, `${osds}/brake.test.ts`, [
+    [
+      "restart-brake-sees-only-dead-osds",
+      "hide no lost one",
+      "b.epoch - a.epoch",
+      "a.epoch - b.epoch",
+    ],
     [
       "restart-goes-on-after-one-success",
       "another has survived",

@@ -3,6 +3,7 @@ import { cutPower, live } from "../../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
+import { markOsdsOut } from "../../../../ceph/commands/osd.ts";
 import { Deployment, Pod } from "../../../../kube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -98,4 +99,44 @@ test("OSDs whose nodes fail long after they have come back stop no change", asyn
   await live(world, 1000);
 
   expect(await osdsOf(world, "good")).toHaveLength(6);
+});
+
+test("long-dead OSDs that get the change later hide no lost one", async () => {
+  const world = await createSettledWorld({
+    nodes: 6,
+    devices: { ...devices, node6: ["sdb", "sdc", "sdd"] },
+  });
+  const dead = [5, 6, 7];
+  world.sim.faults.onStart(({ metadata: { annotations, labels } }) => {
+    const id = Number(labels?.["ceph-osd-id"]);
+    const isLost = annotations?.["team"] === "bad" && id > 0;
+    return dead.includes(id) || isLost ? { type: "crash", exitCode: 1 } : undefined;
+  });
+  for (const id of dead)
+    for (const { metadata } of await world.kube.list(Pod, { labels: { "ceph-osd-id": `${id}` } }))
+      world.sim.controllers.crash({ ...key, name: metadata.name }, "abort");
+  await markOsdsOut(world.ceph.admin(), dead);
+  await live(world, 600);
+  const label = (value: string | null) =>
+    Promise.all(
+      dead.map((id) =>
+        world.kube.mergePatch(
+          Deployment,
+          { ...key, name: `rook-ceph-osd-${id}` },
+          { metadata: { labels: { "ceph.rook.io/do-not-reconcile": value } } },
+        ),
+      ),
+    );
+  await label("true");
+  await edit(world, withTeam("bad"));
+  await live(world, 60);
+  await markOsdsOut(world.ceph.admin(), [1]);
+  await live(world, 60);
+
+  await label(null);
+  await live(world, 30);
+  await markOsdsOut(world.ceph.admin(), [2]);
+  await live(world, 60);
+
+  expect(await osdsOf(world, "bad")).toEqual(["runs", "lost", "lost", ...dead.map(() => "lost")]);
 });

@@ -22,8 +22,8 @@ const mostLost = 2;
 /** Maximum number of OSDs that are named. */
 const mostNamed = 3;
 
-/** Maximum number of OSDs with the same change that are checked: each costs a question to Ceph. */
-const mostChecked = 8;
+/** Each check of an OSD costs a question to Ceph, so only so many are chosen by each order. */
+const mostChecked = 3;
 
 /**
  * An updated OSD goes down, and its new Pod is created, within this time. An OSD that was down for
@@ -76,7 +76,8 @@ export async function brakedOsds(
 
 /**
  * Those that were running until their update or since: others were down before, and prove nothing.
- * If there are many, the last ones to get their change.
+ * If there are many, the last ones to go down and the last ones to get their change: a failed node
+ * may come later in the first order, and the cure of long-dead OSDs in the second.
  */
 async function downWithChange(
   world: World,
@@ -85,13 +86,17 @@ async function downWithChange(
   away: readonly DaemonState[],
 ): Promise<LostOsd[]> {
   const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
-  const last = away
-    .map((state) => ({ state, made: changedAt(world, state.daemon) }))
-    .toSorted((a, b) => (b.made ?? 0) - (a.made ?? 0))
-    .slice(0, mostChecked);
+  const all = away.map((state) => ({
+    state,
+    epoch: epochs.get(state.daemon) ?? 0,
+    made: changedAt(world, state.daemon),
+  }));
+  const last = new Set([
+    ...all.toSorted((a, b) => b.epoch - a.epoch).slice(0, mostChecked),
+    ...all.toSorted((a, b) => (b.made ?? 0) - (a.made ?? 0)).slice(0, mostChecked),
+  ]);
   const found = await Promise.all(
-    last.map(async ({ state, made }) => {
-      const epoch = epochs.get(state.daemon) ?? 0;
+    [...last].map(async ({ state, epoch, made }) => {
       if (world.ceph === undefined || epoch === 0 || made === undefined) return [];
       const downAt = await osdMapTime(act.ceph, epoch, { signal: act.signal });
       if (downAt === undefined || made - downAt >= replacedWithinMs) return [];

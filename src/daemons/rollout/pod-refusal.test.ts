@@ -123,9 +123,9 @@ test("the increases of a batch must fit a quota together", async () => {
 });
 
 test("no daemon counts on what another one of its batch frees", async () => {
-  const batch = [change("a", "0"), change("b", "2Gi"), change("c", "2Gi")];
+  const batch = [change("a", "0.5Gi"), change("b", "1.5Gi"), change("c", "1.5Gi")];
 
-  expect(await refused(batch, { quotas: [quota("3Gi", "4Gi")] })).toEqual({ c: "batch" });
+  expect(await refused(batch, { quotas: [quota("3Gi", "3.5Gi")] })).toEqual({ c: "batch" });
 });
 
 test("a quota counts although a policy keeps the dry run from reaching it", async () => {

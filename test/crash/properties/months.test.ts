@@ -63,7 +63,10 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [{ ...deed("limitRangeAppears"), which: 0 }],
   },
   "a webhook that denies all Pods": { deeds: [{ ...deed("webhookRefusesPods"), which: 16 }] },
-  "two nodes that cannot pull": { deeds: [{ ...deed("registryFails"), which: 4 }] },
+  "two nodes that cannot pull": {
+    site: { ...site, nodes: 5 },
+    deeds: [{ ...deed("registryFails"), which: 16 }],
+  },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };

@@ -61,7 +61,8 @@ test("the brake does not hold back the cure of an OSD that is out", async () => 
     metadata.labels?.["ceph-osd-id"] === "0" ? { type: "crash", exitCode: 1 } : undefined,
   );
   world.sim.controllers.crash({ ...key, name: first?.metadata.name ?? "" }, "abort");
-  await live(world, 700);
+  await markOsdsOut(world.ceph.admin(), [0]);
+  await live(world, 30);
   const resources = { requests: { memory: "8Gi" } };
   const own = nodes.map((name) => ({
     name,

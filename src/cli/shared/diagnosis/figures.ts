@@ -15,6 +15,7 @@ import { known } from "../cluster/fact.ts";
 import { lastCheckOf } from "../rules/operator.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { recordOf } from "./problems/ceph.ts";
+import { osdsWithoutDeployment } from "./problems/missing-osds.ts";
 import { countPgs } from "./problems/placement-groups.ts";
 
 /** How much a cluster has of everything. */
@@ -125,10 +126,8 @@ function roomIn(space: RoomFacts): Figures["room"] {
 }
 
 /** How many daemons serve, and which versions they have. */
-export function daemonFigures({
-  deployments,
-  ceph,
-}: Observed): Pick<Figures, "daemons" | "versions" | "update"> {
+export function daemonFigures(seen: Observed): Pick<Figures, "daemons" | "versions" | "update"> {
+  const { deployments, ceph } = seen;
   const status = ceph.type === "answered" ? ceph.health.status : undefined;
   // a daemon may run and still not serve
   const serving: Readonly<Record<string, number | undefined>> = {
@@ -146,7 +145,8 @@ export function daemonFigures({
   const countsOf = (readyOf: (deployment: Deployment) => number): DaemonCount[] =>
     daemonTypes.flatMap(({ type, app }) => {
       const all = labelled(deployments, "app", app);
-      const wanted = all.reduce((sum, { spec }) => sum + Math.max(spec?.replicas ?? 1, 1), 0);
+      const deployed = all.reduce((sum, { spec }) => sum + Math.max(spec?.replicas ?? 1, 1), 0);
+      const wanted = deployed + (type === "osd" ? osdsWithoutDeployment(seen).length : 0);
       const ready = all.reduce((sum, each) => sum + readyOf(each), 0);
       return wanted === 0
         ? []

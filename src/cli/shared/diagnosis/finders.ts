@@ -35,7 +35,7 @@ import { hazardProblems, movedPrimaryProblems } from "./problems/hazards.ts";
 import { hostnameProblems } from "./problems/hostnames.ts";
 import { maintenanceProblems } from "./problems/maintenance.ts";
 import { cephCauses } from "./problems/missed-daemons.ts";
-import { missingOsdProblems } from "./problems/missing-osds.ts";
+import { missingOsdProblems, undeployedOsdProblems } from "./problems/missing-osds.ts";
 import {
   addressProblems,
   emptyMapProblems,
@@ -175,7 +175,7 @@ export const finders: readonly Finder[] = [
   },
   {
     name: "missing OSDs",
-    find: ({ seen }) => missingOsdProblems(seen),
+    find: ({ seen }) => [...missingOsdProblems(seen), ...undeployedOsdProblems(seen)],
     explains: ["placement", "devices", "osd", "inactive"],
     follows: ["recovery", "stores"],
   },

@@ -260,6 +260,11 @@ export const catalog = {
         "Ceph has fewer OSDs than the spec names, or a pool lacks hosts. The problem says why a node has none: the spec, a taint, the placement, a missing or used disk, or an error of ceph-volume. It is a note if `useAllDevices` only meets an OSD of another cluster.",
       remedy: "Correct that cause, and restart Rook's operator.",
     },
+    OSDsWithoutDeployment: {
+      meaning:
+        "Ceph has OSDs that have run, and that have no Deployment, as after a restore of etcd. It is a warning once they are out.",
+      remedy: "Select their disks in `spec.storage` again. Purge an OSD only if its disk is gone.",
+    },
     OSDsUnknown: {
       meaning:
         "Kubernetes has OSDs, but the mons know none. They may have started without their stores.",

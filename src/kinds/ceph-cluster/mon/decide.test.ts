@@ -112,6 +112,17 @@ describe("the next change to the mons", () => {
     ],
     ["a mon that is not reconciled delays nothing", see("a b c~!", 5), add("d")],
     ["a new mon that never joins does not delay the other wanted mons", see("a b-!!", 3), add("c")],
+    [
+      "a member that Ceph has removed leaves first",
+      see("a-!! b c d+!", 3),
+      { type: "dismiss", id: "a" },
+    ],
+    [
+      "but not one that is excluded from reconciliation",
+      see("a-!!~ b c d+!", 3),
+      { type: "adopt" },
+    ],
+    ["nor while no other member serves", see("a-!! b+ c+ d+", 3), { type: "adopt" }],
     ["no node for one more", see("a b c", 5, { full: true }), { type: "noPlace", nodes: nowhere }],
 
     [

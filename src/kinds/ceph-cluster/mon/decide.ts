@@ -154,7 +154,7 @@ function decide(seen: ObservedMons): MonDecision {
   const serving = members.filter((mon) => mon.isInQuorum);
   const lost = members.filter((mon) => isLost(seen, mon));
 
-  const finish = finishLeaving(seen) ?? takeIn(seen);
+  const finish = dismissRemoved(seen) ?? finishLeaving(seen) ?? takeIn(seen);
   if (finish !== undefined) return finish;
 
   const [joiner] = joining.filter((mon) => !lost.includes(mon));
@@ -391,6 +391,26 @@ function makesWay(seen: ObservedMons, mon: MonView): boolean {
     isLost(seen, mon) &&
     others.filter((other) => other.isInQuorum).length >= majority(others.length)
   );
+}
+
+/**
+ * Whether Ceph has removed a member, as after a restore of etcd. A mon that is still joining has a
+ * later letter than all in the monmap.
+ */
+export function isRemoved(mons: readonly MonView[], mon: MonView): boolean {
+  const isLater = (other: MonView) => other.isInMap && daemonIndex(other.id) > daemonIndex(mon.id);
+  return mon.isMember && !mon.isInMap && ownOf(mons).some(isLater);
+}
+
+/**
+ * A removed mon never joins again, and its successor may need its node. While no member is in
+ * quorum, the others become members first, so that the endpoints always name a mon that serves.
+ */
+function dismissRemoved(seen: ObservedMons): MonDecision | undefined {
+  const { mons } = seen;
+  const removed = mons.find((mon) => isRemoved(mons, mon) && !isHeldDown(mon));
+  const hasServingMember = mons.some((mon) => mon.isMember && mon.isInQuorum);
+  return removed !== undefined && hasServingMember ? dismiss(seen, removed) : undefined;
 }
 
 /** Removes mons that are not members: first from the monmap, then their remaining objects. */

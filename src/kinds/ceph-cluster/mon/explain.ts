@@ -17,7 +17,7 @@ import { apps, names } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
-import { type HoldReason, lostAt } from "./decide.ts";
+import { type HoldReason, isRemoved, lostAt } from "./decide.ts";
 import type { DifferingMon } from "./differences.ts";
 import type { MonHold } from "./hold.ts";
 import { asRequested, sayOutdated, sayWayOut } from "./network/explain-network.ts";
@@ -300,6 +300,7 @@ export function sayMonHold(hold: MonHold): string {
 function whyGoes(world: World, { views }: MonPlan, id: string): string {
   const mon = views.find((each) => each.id === id);
   const { out } = mon ?? {};
+  if (mon !== undefined && isRemoved(views, mon)) return "the monmap lacks it, and has a later mon";
   if (mon !== undefined && out === undefined && (mon.outdated ?? mon.misplaced) !== undefined)
     return whyReplaced(world, mon);
   const serving = views.filter((mon) => mon.isMember && mon.isInQuorum).length;

@@ -208,7 +208,10 @@ export function monViews(input: {
       const deployment = deployments.get(id);
       // Kubernetes keeps an evicted Pod for weeks
       const pods = objects.pods.filter((pod) => isPodOf(pod, id) && !hasEnded(pod));
-      const recorded = known.get(id)?.hostname ?? boundTo(deployment);
+      const recorded =
+        known.get(id)?.hostname ??
+        boundTo(deployment) ??
+        hostnameAt(objects.nodes, quorum?.map.get(id)?.address);
       const location = locationOf({
         deployment,
         recorded,
@@ -274,6 +277,12 @@ export function monViews(input: {
           : obstaclesOf(pods, node, location, objects.pods)),
       };
     });
+}
+
+/** The node with this address: a mon on the host network runs there, and has its store there. */
+function hostnameAt(nodes: MonObjects["nodes"], address: string | undefined): string | undefined {
+  const node = nodes.find((each) => address !== undefined && nodeAddresses(each).includes(address));
+  return node && hostnameOf(node);
 }
 
 /** A mon that a user has scaled to 0 stays as it is, whatever its annotation says. */

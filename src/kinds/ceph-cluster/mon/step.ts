@@ -30,13 +30,17 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { DaemonInputs } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
-import { placementOf } from "../pods/placement.ts";
 import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
 import { type MonDecision, makingRoom } from "./decide.ts";
 import { resultOfMons } from "./decide-outcome.ts";
 import { differingMons } from "./differences.ts";
-import { explainAddressInDoubt, explainMons, explainRejectedService } from "./explain.ts";
+import {
+  explainAddressInDoubt,
+  explainMons,
+  explainRejectedService,
+  type MonsFact,
+} from "./explain.ts";
 import type { MonHold } from "./hold.ts";
 import { writeEndpoints } from "./network/endpoints.ts";
 import { askedNetwork, contextOfMon, type MonNetwork } from "./network/network.ts";
@@ -44,10 +48,9 @@ import { nodeAddress } from "./network/node-address.ts";
 import { removeWrongServices } from "./network/remove-wrong-services.ts";
 import { hasAddressInDoubt, type MonView } from "./observe.ts";
 import { monFields } from "./placement/explain-placement.ts";
-import { findPlaces, newMonIds } from "./placement/known.ts";
+import { findNodes } from "./placement/find-nodes.ts";
+import { newMonIds } from "./placement/known.ts";
 import { type KnownLocation, locateMon } from "./placement/locate-mon.ts";
-import { lacksAddress } from "./placement/place.ts";
-import { zonesIn } from "./placement/zones.ts";
 import { changes, type MonPlan, planMons } from "./plan.ts";
 import { monDeployment, monService } from "./pod/build.ts";
 import { ensureClaims } from "./pod/ensure-claims.ts";
@@ -60,6 +63,8 @@ export interface PlannedMons {
   readonly placed: readonly PlacedMon[];
   /** Services of mons that the API server rejects, or whose addresses are in doubt. */
   readonly rejected: readonly Troubled[];
+  /** Why a wanted mon is missing from `placed`. The others, and all other daemons, go on. */
+  readonly lack: MonsFact | undefined;
 }
 
 /**
@@ -74,49 +79,16 @@ export async function placeMons(
   const plan = await planMons(world, act, { mayChange: mayStart });
   await removeWrongServices(act, plan);
   const { spec } = world.context;
-  const members = membersOf(world, plan);
-  const asked = askedNetwork(spec);
-  const placement = findPlaces({
-    ids: members
-      .filter((mon) => mon.hostname === undefined && mon.isMovable !== true)
-      .map((mon) => mon.id),
-    taken: members.flatMap((mon) => mon.hostname ?? []),
-    nodes: plan.objects.nodes,
-    candidates: plan.objects.nodes.filter((node) => !lacksAddress(node, asked)),
-    placement: placementOf(world.context, "mon"),
-    allowMultiplePerNode: spec.mon.allowMultiplePerNode,
-    zones: zonesIn(world.context),
-    usedZones: members.flatMap((mon) => mon.zone ?? []),
-  });
-  // an existing mon that can run on any node may share one until the mon leaves that it replaces
-  const needsNode =
-    spec.mon.claim === undefined || asked.onHost || !plan.views.some((mon) => mon.isMember);
-  if (placement.state === "tooFewNodes" && needsNode)
-    return {
-      outcome: blocked(
-        "NotEnoughNodes",
-        explainMons({
-          type: "tooFewNodes",
-          count: spec.mon.count,
-          fit: placement.nodes,
-          zones: placement.zones,
-          nodes: world.nodes.length,
-          withoutAddress: plan.objects.nodes
-            .filter((node) => lacksAddress(node, asked))
-            .map(hostnameOf),
-          family: asked.family,
-        }),
-      ),
-    };
+  const { members, hostnames, lack } = findNodes(world, plan, membersOf(world, plan));
+  // Mons start together in a new cluster, and without a quorum the endpoints must lose no address.
+  if (lack !== undefined && (plan.quorum === undefined || members.length === 0))
+    return { outcome: blocked("NotEnoughNodes", explainMons(lack)) };
   // the endpoints of a new cluster come from the Services just created: the operator never guesses
   // an address
   const located = await Promise.all(
     members.map(async (member) => {
       const { id, port = requestedMonPort(spec) } = member;
-      const hostname =
-        member.hostname ??
-        (placement.state === "placed" ? placement.hostnames.get(id) : undefined) ??
-        "";
+      const hostname = member.hostname ?? hostnames.get(id) ?? "";
       const { address, rejected } = await locate(world, act, { ...member, port }, hostname);
       return {
         id,
@@ -133,7 +105,7 @@ export async function placeMons(
   refuseSharedAddress(placed);
   const { decision, views } = plan;
   const lacking = located.filter((mon) => mon.placed === undefined);
-  if (lacking.length === 0) return { outcome: done, found: { plan, placed, rejected } };
+  if (lacking.length === 0) return { outcome: done, found: { plan, placed, rejected, lack } };
   // the mons of a new cluster start together; in an existing one, the others go on without the new
   // mon
   const isOnlyNew =
@@ -142,7 +114,7 @@ export async function placeMons(
   if (!isOnlyNew) return { outcome: withRejections(done, "StartingMons", rejected) };
   return {
     outcome: done,
-    found: { plan: { ...plan, decision: { type: "settled" } }, placed, rejected },
+    found: { plan: { ...plan, decision: { type: "settled" } }, placed, rejected, lack },
   };
 }
 
@@ -179,7 +151,9 @@ export async function ensureMons(
   if (mons === undefined || daemons === undefined) return { outcome: notYet };
   await removeCanaries(world, act);
   try {
-    return await bringAbout(world, act, mons, { ...daemons, mayChange });
+    const result = await bringAbout(world, act, mons, { ...daemons, mayChange });
+    if (mons.lack === undefined) return result;
+    return { outcome: blocked("NotEnoughNodes", explainMons(mons.lack)) };
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile

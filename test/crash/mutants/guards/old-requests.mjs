@@ -67,6 +67,11 @@ export const mutants = [
   ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
     ["old-wipe-takes-reused-claims", "successor that has run", 'osd["up_from"] > 0', "False"],
   ]),
+  ...inFile(`${cluster}/mon/decide.ts`, `${cluster}/mon/decide.test.ts`, [
+    ["removed-mon-stays", "Ceph has removed", "dismissRemoved(seen) ?? ", ""],
+    ["joining-mon-counts-as-removed", "one new mon at a time", " && ownOf(mons).some(isLater)", ""],
+    ["removed-mon-is-the-last-member", "no other member serves", " && hasServingMember ?", " ?"],
+  ]),
   ...inFile("src/runtime/manager/manager.ts", newLeader, [
     ["new-leader-keeps-its-cache", "answers its list", "if (wasStandby)", "if (false)"],
   ]),

@@ -209,7 +209,9 @@ test("an OSD that is down and has no Deployment is a fault", async () => {
   await kube.delete(Deployment, keyOf("rook-ceph-osd-0"));
   await world.clock.advance(120_000);
 
-  expect((await look()).problems).toMatchObject([{ severity: "fault", code: "DataDegraded" }]);
+  expect((await look()).problems).toMatchObject([
+    { severity: "fault", code: "OSDsWithoutDeployment" },
+  ]);
 });
 
 test("OSDs that the flag noup keeps down are one fault, with the command that removes it", async () => {

@@ -2,6 +2,8 @@
 // cluster Ready.
 
 import type { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
+import type { OsdMapEntry } from "../../../../ceph/commands/osd.ts";
+import { areAllActive } from "../../../../ceph/pg-copies.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { sayShortly } from "../../../../daemons/diagnosis/trouble.ts";
@@ -15,6 +17,7 @@ import {
 } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import type { Deployment, Node, Pod, Stored } from "../../../../kube/index.ts";
 import { counted, sayObjects } from "../../../../text.ts";
+import { knowsDaemons } from "../absence.ts";
 import { mainContainerOf } from "../involved.ts";
 import type { Around, MissingOsds } from "../observe/missing-osds.ts";
 import type { Problem } from "../problem.ts";
@@ -156,6 +159,44 @@ export function missingOsdProblems({
               ...(count === unborn.length ? (["osd", "inactive"] as const) : []),
             ]
           : [],
+      follows: ["recovery", "stores"],
+    },
+  ];
+}
+
+/** The OSDs that have run, and that only Ceph knows, as after a restore of etcd. */
+export function osdsWithoutDeployment(seen: Around): OsdMapEntry[] {
+  const { ceph, deployments } = seen;
+  if (ceph.type !== "answered" || !knowsDaemons(seen)) return [];
+  return (ceph.checks.osdMap?.osds ?? []).filter(
+    ({ osd, up, up_from, state }) =>
+      up === 0 &&
+      up_from > 0 &&
+      !state.some((each) => each === "destroyed" || each === "new") &&
+      labelled(deployments, "ceph-osd-id", String(osd)).length === 0,
+  );
+}
+
+/**
+ * The disks of such OSDs may be sound. So this explains Ceph's check for OSDs that are down, which
+ * would offer to replace them. Inactive PGs keep their own remedy, which lets pools serve again.
+ */
+export function osdWithoutDeploymentProblems(seen: Around): Problem[] {
+  const osds = osdsWithoutDeployment(seen);
+  if (osds.length === 0 || seen.ceph.type !== "answered") return [];
+  const arePgsActive = areAllActive(seen.ceph.health.status.pgmap.pgs_by_state);
+  return [
+    {
+      severity: osds.some((osd) => osd.in === 1) ? "fault" : "warning",
+      code: "OSDsWithoutDeployment",
+      summary: `Ceph has ${sayObjects(osds.map(({ osd }) => `osd.${osd}`))}, for which Kubernetes has no Deployment`,
+      help: [
+        advise(
+          "select the disks in spec.storage again, and wipe none; purge an OSD only if its disk is gone for good. To see their nodes",
+          command`ceph osd tree down`,
+        ),
+      ],
+      explains: arePgsActive ? ["osd"] : [],
       follows: ["recovery", "stores"],
     },
   ];

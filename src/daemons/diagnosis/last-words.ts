@@ -125,6 +125,10 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
     "the other mons have removed this one, and it cannot join again: while they have a quorum, let the operator replace it",
   ],
   [
+    /on disk data includes unsupported features/,
+    "a newer Ceph has written its store, which needs no repair: set cephVersion.image to the image that ran last",
+  ],
+  [
     /FAILED ceph_assert\(addr_mons\.count/,
     "two mons have the same address: compare ConfigMap rook-ceph-mon-endpoints with the mons' Services or nodes",
   ],

@@ -24,7 +24,19 @@ export function hasEnded({ status }: Pod): boolean {
  * or the Pod is being deleted.
  */
 export function runningSince(pod: Pod): number | undefined {
-  if (pod.metadata.deletionTimestamp !== undefined) return undefined;
+  return pod.metadata.deletionTimestamp === undefined ? lastStartOf(pod) : undefined;
+}
+
+/**
+ * Like `runningSince`, but also for a Pod that should have stopped by `now`: its kubelet may be
+ * silent, while its containers go on.
+ */
+export function mayRunSince(pod: Pod, now: number): number | undefined {
+  const isOverdue = Date.parse(pod.metadata.deletionTimestamp ?? "") < now;
+  return isOverdue ? lastStartOf(pod) : runningSince(pod);
+}
+
+function lastStartOf(pod: Pod): number | undefined {
   const starts = (pod.status?.containerStatuses ?? []).flatMap(
     ({ state }) => state?.running?.startedAt ?? [],
   );

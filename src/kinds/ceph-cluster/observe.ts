@@ -8,7 +8,7 @@ import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
 import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { endedByOwnContainer } from "../../daemons/pod/job-container.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
-import { runningSince } from "../../daemons/pod/pods.ts";
+import { mayRunSince } from "../../daemons/pod/pods.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
 import {
   Deployment,
@@ -92,10 +92,10 @@ export async function observe(
   const connection = await connect(deps, seen, (ceph) =>
     guard.ceph(whileDaemonsRun(ceph, deps, seen)),
   );
-  const ceph = connection && (await askCeph(deps, seen, connection, signal));
+  const answer = connection && (await askCeph(deps, seen, connection, signal));
   const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: Promise<string | undefined> | undefined;
-  const world = ceph === undefined ? seen : { ...seen, ceph };
+  const world = { ...seen, ...answer };
   return {
     world: { ...world, context: { ...world.context, spec: withPresentLowPorts(world) } },
     act: {
@@ -131,10 +131,10 @@ function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): stri
 
 /**
  * When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before
- * the kubelet runs the probes.
+ * the kubelet runs the probes. Also includes the evicted Pods of silent kubelets.
  */
-const runningMons = ({ pods }: World): number[] =>
-  pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => runningSince(pod) ?? []);
+const runningMons = ({ pods, now }: World): number[] =>
+  pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => mayRunSince(pod, now) ?? []);
 
 /** A connection to Ceph; undefined while no mon is running. */
 async function connect(
@@ -154,24 +154,24 @@ const unconnected: Readonly<Ceph> = {
   close: () => Promise.resolve(),
 };
 
-/** Ceph's status; undefined while the mons do not answer. */
+/** Ceph's status; nothing while the mons do not answer. */
 async function askCeph(
   deps: OperatorDependencies,
   world: World,
   connection: Ceph,
   signal: AbortSignal,
-): Promise<World["ceph"]> {
+): Promise<Pick<World, "ceph" | "isKeyRefused">> {
   const options = { signal, timeoutMs: patience(deps, world) };
   try {
     const [status, versions] = await Promise.all([
       clusterStatus(connection, options),
       orUndefined(daemonVersions(connection, options)),
     ]);
-    return { status, ...(versions === undefined ? {} : { versions }) };
+    return { ceph: { status, ...(versions === undefined ? {} : { versions }) } };
   } catch (error) {
     if (!isCephError(error)) throw error;
     deps.log.debug("Ceph does not answer", { namespace: world.context.namespace, error });
-    return undefined;
+    return isCephError(error, "EACCES", "EPERM") ? { isKeyRefused: true } : {};
   }
 }
 

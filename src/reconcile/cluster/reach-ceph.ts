@@ -3,7 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../../ceph/commands/cluster.ts";
 import { apps } from "../../daemons/names.ts";
-import { runningSince } from "../../daemons/pod/pods.ts";
+import { mayRunSince } from "../../daemons/pod/pods.ts";
 import { Deployment, Pod } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import { recheck } from "../pass/outcome.ts";
@@ -38,7 +38,7 @@ export async function reachCeph(
   }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
-  if (!pods.some((pod) => runningSince(pod) !== undefined))
+  if (!pods.some((pod) => mayRunSince(pod, deps.clock.now()) !== undefined))
     return {
       state: "unreachable",
       message: `no mon of the cluster in namespace ${namespace} is running`,

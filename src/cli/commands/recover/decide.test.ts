@@ -408,6 +408,20 @@ describe("the store", () => {
     expect(outcome({ ...found, encrypted: [unmarked] }, { fsid: "old" })).toMatch(/^rebuild old /);
   });
 
+  test.each([
+    "osdmaptool exited with 255: osdmaptool: error decoding osdmap '/scratch/a/osdmap'",
+    "ceph-mon did not take the new monmap: ERROR: on disk data includes unsupported features",
+  ])("is neither rebuilt nor passed over if it is newer than the image: %s", (unreadable) => {
+    const newer = [{ ...damaged[0], unreadable }];
+
+    for (const stores of [[], [store("a")]]) {
+      const said = outcome({ stores, damaged: newer }, { mayRebuild: true });
+      expect(said).toContain("set cephVersion.image to the image that ran last");
+      expect(said).not.toContain("rebuild");
+    }
+    expect(outcome({ damaged: newer }, { without: ["mon.b"] })).toBe("restore old from a as d");
+  });
+
   test("is rebuilt next to a damaged one only on request", () => {
     expect(outcome({ stores: [], damaged })).toMatch(
       /cannot read that of mon b on node2; .* --rebuild$/,

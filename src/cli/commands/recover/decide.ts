@@ -85,7 +85,7 @@ export type Refusal =
       readonly osds: readonly Located<FoundOsd>[];
     }
   | {
-      readonly type: "storesDamaged" | "quorumUnread" | "noRoom";
+      readonly type: "storesDamaged" | "storesNewer" | "quorumUnread" | "noRoom";
       readonly stores: readonly Located<DamagedStore>[];
     }
   | FilesystemRefusal;
@@ -160,7 +160,8 @@ interface Situation {
  * 1. The nodes must have the data of exactly one cluster that this namespace may take.
  * 2. A store that an interrupted run has prepared stays the new mon.
  * 3. Mons with a sound quorum keep running.
- * 4. No mon stops while a store that may be the best one could not be checked.
+ * 4. No mon stops while a store that may be the best one could not be checked, for example because
+ *    it is newer than the image.
  * 5. A stretch cluster is refused.
  * 6. Mons that have started empty and got OSDs are replaced only with `--rebuild`.
  * 7. The freshest store becomes the only mon, unless the OSDs have another history.
@@ -244,14 +245,23 @@ function keepSoundQuorum(situation: Situation): Decision | undefined {
 
 /**
  * Rule 4. The copy of a store that changes can fail, so a mon in quorum may be healthy although its
- * store seems damaged. A full disk says nothing about a store either.
+ * store seems damaged. Neither a full disk nor an old image says anything about a store.
  */
 function refuseUncheckedStores({ damaged, choices }: Situation): Decision | undefined {
+  const tooNew = damaged.filter((store) => seemsNewer(store) && !isDiscarded(store, choices));
+  if (tooNew.length > 0) return refuse({ type: "storesNewer", stores: tooNew });
   const unread = damaged.filter(({ state }) => state === "inQuorum");
   if (unread.length > 0) return refuse({ type: "quorumUnread", stores: unread });
   const untried = damaged.filter((store) => store.lacksRoom && !isDiscarded(store, choices));
   return untried.length > 0 ? refuse({ type: "noRoom", stores: untried }) : undefined;
 }
+
+/**
+ * Whether Ceph's tools have failed as they do on the store of a newer release: RocksDB has read it,
+ * and they do not understand what it contains.
+ */
+export const seemsNewer = ({ unreadable }: Pick<DamagedStore, "unreadable">): boolean =>
+  /error decoding osdmap|unsupported features|error checking features/.test(unreadable);
 
 /** Rule 5. A single mon cannot form the quorum of a stretch cluster. */
 function refuseStretchCluster({ stores }: Situation): Decision | undefined {

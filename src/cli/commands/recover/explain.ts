@@ -1,7 +1,14 @@
 import { names, type PlacedMon, passphraseName } from "../../../kinds/ceph-cluster/for-recovery.ts";
 import { type KubeObject, namespaceOf, type Stored } from "../../../kube/index.ts";
 import { type Located, newerThan } from "./compare.ts";
-import { isAtItsAddress, lastMapOf, type Plan, type Refusal, type Survey } from "./decide.ts";
+import {
+  isAtItsAddress,
+  lastMapOf,
+  type Plan,
+  type Refusal,
+  type Survey,
+  seemsNewer,
+} from "./decide.ts";
 import { explainFilesystemRefusal } from "./explain-filesystems.ts";
 import type { DamagedStore, FoundOsd, MonStore } from "./node-program.ts";
 import type { Rook } from "./recovery.ts";
@@ -59,7 +66,10 @@ export function explainSurvey({
       ];
       return `${sayStore(store)}: ${[store.fsid === "" ? "empty" : content, states[store.state], ...flaws].filter(Boolean).join(", ")}`;
     }),
-    ...damaged.map((store) => `${sayStore(store)}: unreadable (${store.unreadable})`),
+    ...damaged.map(
+      (store) =>
+        `${sayStore(store)}: ${seemsNewer(store) ? "probably newer than the image" : "unreadable"} (${store.unreadable})`,
+    ),
     ...[...single, ...duplicates].map(
       ({ id, place, fsid, epoch, unreadable, isEncrypted, passphrase }) => {
         const more =
@@ -321,6 +331,8 @@ function explainStores(refusal: OfStores): string {
       return `the command cannot verify a copy of the store of ${sayFailures(refusal.stores)}, and stops no mon that is in quorum; check that the nodes have room for a copy, and run the command again; if the store is damaged, first scale the Deployment of its mon to 0`;
     case "noRoom":
       return `the disk is too full for copies of the store of ${sayFailures(refusal.stores)}; free space for dataDirHostPath and the kubelet's folder, but remove no mon's folder; or, at the risk of losing the freshest store, go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
+    case "storesNewer":
+      return `a newer Ceph than the image has probably written the store of ${refusal.stores.map(sayStore).join(", ")}, as after a restore of etcd; set cephVersion.image to the image that ran last, and run the command again only if the cluster does not become Ready`;
     case "storesDamaged":
       return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;
   }

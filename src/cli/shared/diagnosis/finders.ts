@@ -35,13 +35,14 @@ import { hazardProblems, movedPrimaryProblems } from "./problems/hazards.ts";
 import { hostnameProblems } from "./problems/hostnames.ts";
 import { maintenanceProblems } from "./problems/maintenance.ts";
 import { cephCauses } from "./problems/missed-daemons.ts";
-import { missingOsdProblems, undeployedOsdProblems } from "./problems/missing-osds.ts";
+import { missingOsdProblems, osdWithoutDeploymentProblems } from "./problems/missing-osds.ts";
 import {
   addressProblems,
   emptyMapProblems,
   familyProblems,
   identityProblems,
   leftoverProblems,
+  refusedKeyProblems,
   storeProblems,
 } from "./problems/mons.ts";
 import { networkProblems } from "./problems/network.ts";
@@ -140,8 +141,12 @@ export const finders: readonly Finder[] = [
   },
   {
     name: "identity of mons",
-    find: ({ seen }) => [...identityProblems(seen), ...leftoverProblems(seen)],
-    explains: ["mon"],
+    find: ({ seen }) => [
+      ...identityProblems(seen),
+      ...refusedKeyProblems(seen),
+      ...leftoverProblems(seen),
+    ],
+    explains: ["mon", "stores"],
     follows: ["recovery"],
   },
   {
@@ -175,7 +180,7 @@ export const finders: readonly Finder[] = [
   },
   {
     name: "missing OSDs",
-    find: ({ seen }) => [...missingOsdProblems(seen), ...undeployedOsdProblems(seen)],
+    find: ({ seen }) => [...missingOsdProblems(seen), ...osdWithoutDeploymentProblems(seen)],
     explains: ["placement", "devices", "osd", "inactive"],
     follows: ["recovery", "stores"],
   },

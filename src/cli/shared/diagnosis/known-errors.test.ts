@@ -40,6 +40,7 @@ const ofPrograms = [
   "metadata device nvme0n1 is not found",
   'osd.0: "3b1c" belonging to a different ceph cluster "9e0f"',
   "mon.b@-1(???) e1 not in monmap and have been in a quorum before; must have been removed",
+  "ERROR: on disk data includes unsupported features: compat={},rocompat={},incompat={17=tentacle ondisk layout}",
   "MonMap.h: 222: FAILED ceph_assert(addr_mons.count(a) == 0)",
   "error: monitor data filesystem reached concerning levels of available storage space (available: 5% 339 MiB)",
   "rocksdb: Invalid argument: /var/lib/ceph/mon/ceph-a/store.db/CURRENT: does not exist (create_if_missing is false)",

@@ -1,12 +1,15 @@
 // What the operator and the command say after a restore of etcd.
 
 import { expect, test } from "@jest/globals";
+import { setPower } from "../../../../test/support/applications.ts";
 import { decideChecked } from "../../../../test/support/decide-checked.ts";
 import { goBack, runFor } from "../../../../test/support/go-back.ts";
-import { startWith } from "../../../../test/support/mon-world.ts";
+import { monsOf, sayOf, startWith } from "../../../../test/support/mon-world.ts";
 import { namespace, patchSpec, setDisks } from "../../../../test/support/osd-world.ts";
-import { screen } from "../../../../test/support/status-scene.ts";
+import { commandsOf, screen } from "../../../../test/support/status-scene.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
+import { keyOf, Pod } from "../../../kube/index.ts";
+import { typedStore } from "../../../simkube/index.ts";
 import { observe } from "./observe.ts";
 
 const look = async ({ kube, ceph, clock }: TestWorld) =>
@@ -32,4 +35,54 @@ test("an OSD that only Ceph knows is counted and named, and returns once its dis
   await patchSpec(restored, { storage });
 
   expect((await look(restored)).daemons).toContainEqual({ type: "osd", ready: 4, wanted: 4 });
+});
+
+test("mons that refuse the restored admin key are not said to lack a quorum", async () => {
+  const world = await startWith(3);
+  const snapshot = world.save();
+  const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 };
+  await patchSpec(world, { security: { cephx: { daemon } } });
+
+  const restored = await goBack(world, snapshot);
+  await runFor(restored, 300, 60);
+  const status = await look(restored);
+
+  expect(await monsOf(restored)).toMatchObject({ quorum: "abc" });
+  expect((await sayOf(restored)).message).toMatch(
+    /^The mons refuse the admin key.*jackdaw recover/,
+  );
+  expect(status.problems[0]?.code).toBe("AdminKeyRefused");
+  expect(commandsOf(status)[0]).toContain("jackdaw recover");
+  expect(screen(status)).not.toContain("no quorum");
+});
+
+test("mons whose stores are newer than the restored image name cephVersion.image", async () => {
+  const world = await startWith(3);
+  // the simulation lets an older mon open a newer store; a real one exits with these words
+  const log = [
+    "ERROR: on disk data includes unsupported features: compat={},rocompat={},incompat={17=tentacle ondisk layout}",
+    "error checking features: (1) Operation not permitted",
+  ].join("\n");
+  const labels = { app: "rook-ceph-mon" };
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.labels?.["app"] === labels.app ? { type: "crash", exitCode: 1, log } : undefined,
+  );
+  for (const pod of await world.kube.list(Pod, { namespace, labels }))
+    await world.kube.delete(Pod, keyOf(pod));
+  await runFor(world, 180, 60);
+
+  expect((await sayOf(world)).message).toContain("set cephVersion.image");
+  expect((await look(world)).problems[0]?.remedy[0]?.text).toContain("set cephVersion.image");
+});
+
+test("the operator still asks Ceph after the Pods of the mons' silent kubelets were evicted", async () => {
+  // Kubernetes stops evicting Pods if most nodes are silent
+  const world = await startWith(7);
+  for (const node of ["node1", "node2", "node3"])
+    setPower(typedStore(world.sim.store), node, "no-kubelet");
+  await runFor(world, 900, 150);
+
+  expect(await monsOf(world)).toMatchObject({ quorum: "abc" });
+  expect((await sayOf(world)).message).not.toMatch(/0 of 3 in quorum|restore the quorum/);
+  expect((await world.cluster()).status?.ceph?.details?.["error"]).toBeUndefined();
 });

@@ -183,6 +183,11 @@ export const catalog = {
     },
   },
   Mons: {
+    AdminKeyRefused: {
+      meaning:
+        "The mons have a quorum, and refuse the admin key in the Secret `rook-ceph-mon`, as after a restore of etcd from before a rotation.",
+      remedy: "Run [`jackdaw recover`](../disasters.md#recover-a-cluster).",
+    },
     NoQuorum: {
       meaning: "The mons have no quorum, so clients stop.",
       remedy:

@@ -8,12 +8,13 @@ import type { CsiUser } from "./csi-users.ts";
 
 /** What Ceph has and can do. */
 export interface UsersInCeph {
-  /** All of its users; empty if the spec never requested a rotation. */
+  /** All of its users; may be empty if the spec requests no rotation, and Ceph has the named one. */
   readonly entries: readonly Pick<KeyringEntry, "entity" | "key">[];
   readonly support: KeySupport;
 }
 
-interface UserFacts extends UsersInCeph {
+/** All that decides which user a Secret names. */
+export interface UserFacts extends UsersInCeph {
   /** The user in the Secret. */
   readonly named: string | undefined;
   readonly settings: KeySettings & { readonly keptGenerations: number };
@@ -69,8 +70,10 @@ export function decideUser(user: CsiUser, facts: UserFacts): UserPlan {
     settings.isRotated && settings.generation > 1
       ? `${user.name}.${settings.generation}`
       : user.name;
-  const present =
-    (settings.isRotated && !isLost ? newest?.name : undefined) ?? named ?? newest?.name ?? first;
+  // but one that a later generation has replaced was revoked, and its Secret is an old one
+  const isRevoked = !existing.some(({ name }) => name === named);
+  const takesNewest = !isLost && (settings.isRotated || isRevoked);
+  const present = (takesNewest ? newest?.name : undefined) ?? named ?? newest?.name ?? first;
   // only Rook's status tells the keys that are older than its generations from the first generation
   const generation =
     suffixOf(user, present) || Math.min(1, keyRecordOf(facts.inStatus)?.keyGeneration ?? 1);

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { type CephxKeyType, cephxKeyType } from "../../../ceph/cephx-key.ts";
 import {
+  type AuthEntry,
   authCaps,
   authGet,
   authGetOrCreate,
@@ -24,7 +25,7 @@ import type { Versions } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
 import { csiSecret, secretType } from "./build.ts";
 import { type CsiUser, csiUsers } from "./csi-users.ts";
-import { decideUser, suffixOf, type UsersInCeph } from "./decide.ts";
+import { decideUser, suffixOf, type UserFacts, type UserPlan, type UsersInCeph } from "./decide.ts";
 import { type CsiFact, explainCsi } from "./explain.ts";
 import { type Mounts, mountHold, observeMounts } from "./mounts.ts";
 
@@ -102,7 +103,7 @@ async function ensureUser(
   )
     return { remarks: [explainCsi({ type: "foreignSecret", key })] };
   const { cephx } = context.spec.security;
-  const plan = decideUser(user, {
+  const { plan, existing } = await planUser(act.ceph, user, {
     ...inCeph,
     named,
     settings: cephx.csi,
@@ -116,8 +117,7 @@ async function ensureUser(
   const userKey = await ensureKey(
     act.ceph,
     { entity: `client.${plan.name}`, caps: user.caps },
-    known,
-    plan.type,
+    { existing, known, type: plan.type },
   );
   await act.apply(
     Secret,
@@ -145,6 +145,25 @@ async function ensureUser(
         }
       : undefined,
   };
+}
+
+/**
+ * The plan for a user, and that user in Ceph. The spec may be older than a rotation, so only the
+ * list of all users shows whether a missing one was lost or revoked.
+ */
+async function planUser(
+  ceph: Ceph,
+  user: CsiUser,
+  facts: UserFacts,
+): Promise<{ readonly plan: UserPlan; readonly existing: AuthEntry | undefined }> {
+  const look = async (plan: UserPlan) => ({
+    plan,
+    existing: await authGet(ceph, `client.${plan.name}`),
+  });
+  const first = await look(decideUser(user, facts));
+  const mayBeRevoked =
+    first.existing === undefined && facts.named !== undefined && facts.entries.length === 0;
+  return mayBeRevoked ? look(decideUser(user, { ...facts, entries: await authList(ceph) })) : first;
 }
 
 /**
@@ -188,13 +207,19 @@ async function removeUnused(
 async function ensureKey(
   ceph: Ceph,
   { entity, caps }: Omit<KeyringEntry, "key">,
-  known: string | undefined,
-  type: CephxKeyType,
+  {
+    existing,
+    known,
+    type,
+  }: {
+    readonly existing: AuthEntry | undefined;
+    readonly known: string | undefined;
+    readonly type: CephxKeyType;
+  },
 ): Promise<string> {
-  const found = await authGet(ceph, entity);
-  if (found !== undefined) {
-    if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
-    return found.key;
+  if (existing !== undefined) {
+    if (!isDeepStrictEqual({ ...existing.caps }, { ...caps })) await authCaps(ceph, entity, caps);
+    return existing.key;
   }
   if (known !== undefined && cephxKeyType(known) !== undefined) {
     await authImport(ceph, [{ entity, key: known, caps }]);

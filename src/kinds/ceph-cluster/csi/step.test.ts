@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { goBack } from "../../../../test/support/go-back.ts";
 import {
   createTestWorld,
   type TestWorld,
@@ -219,6 +220,29 @@ describe("what a cluster has for CSI drivers", () => {
     await world.ceph.admin().command({ prefix: "auth rm", entity: "client.csi-rbd-node" });
     await world.settle();
     expect(inCeph("client.csi-rbd-node")?.key).toBe(before);
+  });
+
+  test("does not import a key again that was revoked after a snapshot of etcd", async () => {
+    await install();
+    await change({});
+    const snapshot = world.save();
+    const csi = {
+      keyRotationPolicy: "KeyGeneration",
+      keyGeneration: 2,
+      keepPriorKeyCountMax: 0,
+    } as const;
+    await change({ security: { cephx: { csi } } });
+    await world.clock.advance(3_600_000);
+    await change({});
+    expect(inCeph("client.csi-rbd-node")).toBeUndefined();
+
+    world = await goBack(world, snapshot);
+    await world.settle();
+
+    for (const user of users) {
+      expect(inCeph(`client.${user}`)).toBeUndefined();
+      expect(text((await secret(user))?.data?.["userKey"])).toBe(inCeph(`client.${user}.2`)?.key);
+    }
   });
 
   test("keeps users, keys and Secrets that Rook created, and takes over its objects", async () => {

@@ -15,6 +15,7 @@ import {
 } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import {
+  keyIsRefused,
   type MonFindings,
   quorumIsChanging,
   sayAdopted,
@@ -157,6 +158,8 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
 function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   const { world, plan, placed } = findings;
   if (world.ceph !== undefined) return waiting("StartingMons", quorumIsChanging, recheck.conflict);
+  if (world.isKeyRefused === true)
+    return waiting("CephUnreachable", keyIsRefused, unansweredAgainMs);
   const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
   const gone = plan.views.filter(
     (mon) =>

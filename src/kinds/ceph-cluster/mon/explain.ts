@@ -463,6 +463,9 @@ export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[])
   ].join("; ");
 }
 
+/** For mons whose quorum does not know the key in Kubernetes. */
+export const keyIsRefused = `The mons refuse the admin key in Secret ${names.identity}, as after a restore of etcd from before a rotation; to get their present keys, run jackdaw recover`;
+
 /** For a pass during which the quorum answered only once. */
 export const quorumIsChanging = "Starting mons: the quorum is changing";
 

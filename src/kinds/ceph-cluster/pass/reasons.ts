@@ -112,8 +112,8 @@ export const clusterReasons = {
   },
   CephUnreachable: {
     meaning:
-      "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer",
-    helps: "bring the mons back",
+      "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer; or the mons refuse the admin key",
+    helps: "bring the mons back; if they refuse the key, run `jackdaw recover`",
   },
   ConfiguringCeph: {
     severity: "fault",

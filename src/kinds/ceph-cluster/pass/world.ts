@@ -35,6 +35,8 @@ export interface World extends CommonWorld<CephCluster> {
    * While true, the operator restarts no daemon that runs, and begins no rotation of their keys.
    */
   readonly isOverrideUnreadable?: boolean;
+  /** Whether `ceph` is absent because the mons refuse the admin key. They have a quorum then. */
+  readonly isKeyRefused?: boolean;
   /** Those of all kinds. */
   readonly daemonTypes: readonly DaemonType[];
 }

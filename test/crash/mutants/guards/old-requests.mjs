@@ -72,6 +72,12 @@ export const mutants = [
     ["joining-mon-counts-as-removed", "one new mon at a time", " && ownOf(mons).some(isLater)", ""],
     ["removed-mon-is-the-last-member", "no other member serves", " && hasServingMember ?", " ?"],
   ]),
+  ...inFile("src/cli/commands/recover/decide.ts", "src/cli/commands/recover/decide.test.ts", [
+    ["recover-passes-over-newer-stores", "newer than the image", "seemsNewer(store) && ", "false && "],
+  ]),
+  ...inFile(`${cluster}/csi/ensure-users.ts`, `${cluster}/csi/step.test.ts`, [
+    ["revoked-key-returns", "was revoked", "return mayBeRevoked ?", "return false ?"],
+  ]),
   ...inFile("src/runtime/manager/manager.ts", newLeader, [
     ["new-leader-keeps-its-cache", "answers its list", "if (wasStandby)", "if (false)"],
   ]),

@@ -39,7 +39,13 @@ export type CephAnswer =
       readonly latencies?: Latencies | undefined;
       readonly devices?: readonly CephDevice[] | undefined;
     }
-  | { readonly type: "silent"; readonly hasMajority: boolean; readonly words: string }
+  | {
+      readonly type: "silent";
+      readonly hasMajority: boolean;
+      readonly words: string;
+      /** The mons have a quorum, which refuses the admin key. */
+      readonly isKeyRefused?: true;
+    }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
 
 /**
@@ -99,6 +105,8 @@ export async function askCeph(
       if (!isCephError(error)) throw error;
       words = error.words;
       const right = missingRightForCeph(error, look.namespace);
+      if (right === undefined && isCephError(error, "EACCES", "EPERM"))
+        return { type: "silent", hasMajority, words, isKeyRefused: true };
       if (right === undefined) continue;
       look.gaps.push(lackOf(right));
       if (hasMajority) return { type: "notAsked" };

@@ -84,6 +84,8 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     return isSilentForOperator && !(cluster && isExternal(cluster))
       ? [noQuorum(seen)]
       : [...(record === undefined ? [] : stoppedClientProblems(seen)), ...checks];
+  // that has a problem of its own, and shows that the mons have a quorum
+  if (ceph.isKeyRefused === true) return [];
   // an election explains the silence, but not the inactive PGs that the operator has last seen
   const wereServing = !raised.some(({ code }) => code === "PG_AVAILABILITY");
   // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts

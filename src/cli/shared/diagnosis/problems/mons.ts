@@ -115,6 +115,22 @@ export function identityProblems(seen: Observed): Problem[] {
   return [{ severity: "fault", code: "IdentityLost", summary, help, follows: ["recovery"] }];
 }
 
+/** A restore of etcd brings back the keys from before a rotation. */
+export function refusedKeyProblems({ ceph }: Observed): Problem[] {
+  if (ceph.type !== "silent" || ceph.isKeyRefused !== true) return [];
+  return [
+    {
+      severity: "fault",
+      code: "AdminKeyRefused",
+      summary: "The mons refuse the admin key in Secret rook-ceph-mon",
+      help: [advise("get their present keys from their stores", command`jackdaw recover`)],
+      // the other daemons have old keys too
+      explains: ["mon", "stores"],
+      follows: ["recovery"],
+    },
+  ];
+}
+
 /**
  * An uninstallation that removes the operator first leaves the mons' ConfigMap and Secret behind,
  * and a new cluster takes them for its own.

@@ -18,7 +18,7 @@ import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/o
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { ensureMark, withKey } from "../../rgw/store-users.ts";
 import { explainClaim } from "./explain.ts";
-import { ensureLifecycle } from "./lifecycle.ts";
+import { ensureLifecycle, type SettingOutcome } from "./lifecycle.ts";
 import { markOfClaimUser } from "./ownership.ts";
 import { keepingAccess, type Policy, policyIn } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
@@ -32,8 +32,8 @@ export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | u
 /** Turns RGW's refusal of a request into an outcome. */
 export async function orRefused(
   what: "bucket" | ClaimField,
-  request: Promise<StepOutcome<string> | void>,
-): Promise<StepOutcome<string>> {
+  request: Promise<SettingOutcome | void>,
+): Promise<SettingOutcome> {
   try {
     return (await request) ?? done;
   } catch (error) {
@@ -152,9 +152,9 @@ export async function ensureSettings(
   { name, quota, recorded, uid, gateway, owner }: OwnBucket,
   config: ClaimConfig,
   fields: readonly ClaimField[],
-): Promise<StepOutcome<string>[]> {
+): Promise<SettingOutcome[]> {
   const { ceph } = act;
-  const outcomes: StepOutcome<string>[] = [done];
+  const outcomes: SettingOutcome[] = [done];
   const limits = wantedQuota("bucket", quota, config, [...recorded, ...fields]);
   if (
     (fields.includes("bucketMaxSize") || fields.includes("bucketMaxObjects")) &&

@@ -44,6 +44,8 @@ export type ClaimFact =
     }
   /** RGW has stored a lifecycle rule without the elements `lost`. */
   | { readonly type: "ruleChanged"; readonly rule: string; readonly lost: readonly string[] }
+  /** RGW has other lifecycle rules than the claim, which keep objects longer. */
+  | { readonly type: "keptLonger"; readonly bucket: string }
   /** Fields of `additionalConfig` that would change what belongs to others. */
   | {
       readonly type: "notOwn";
@@ -108,6 +110,8 @@ export function explainClaim(fact: ClaimFact): string {
       return `spec.additionalConfig.bucketObjectLock cannot be set, because bucket ${fact.bucket} was created without object lock. With Ceph 19.2.3 or later, also set bucketVersioning to Enabled; with an older Ceph, remove the key, and copy the objects to a new claim that has it`;
     case "ruleChanged":
       return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
+    case "keptLonger":
+      return `bucket ${fact.bucket} has lifecycle rules that keep objects longer than spec.additionalConfig.bucketLifecycle, so the operator leaves them; write those rules into the claim, or edit that key in any way to let its rules delete the objects`;
     case "notAllowed":
       return `spec.additionalConfig.${fact.field} has no effect, because the operator does not allow it; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`;
     case "misspelled":

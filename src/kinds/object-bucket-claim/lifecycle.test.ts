@@ -62,6 +62,48 @@ describe("a claim's lifecycle", () => {
   });
 });
 
+describe("rules in RGW that the claim does not have", () => {
+  const expiring = (Days: number, Prefix = "") => ({ Expiration: { Days }, Prefix });
+
+  /** The claim and its ObjectBucket have `first`, as in a snapshot, and RGW has `later`. */
+  async function restored(first: object, later: object) {
+    const scene = await createStoreScene();
+    await scene.create(Claim, "apps/one", specWith(first));
+    await scene.patch(Claim, "apps/one", configWith(later));
+    const rules = () => scene.data.buckets.get("photos")?.lifecycle;
+    const ofLater = rules();
+    await scene.patch(Claim, "apps/one", configWith(first));
+    const ofFirst = rules();
+    Object.assign(scene.data.buckets.get("photos") ?? {}, { lifecycle: ofLater });
+    return { ...scene, rules, ofFirst, ofLater };
+  }
+
+  test.each([
+    ["expire later", expiring(7), expiring(3650)],
+    ["expire fewer objects", expiring(7), expiring(7, "tmp/")],
+    ["keep old versions", { NoncurrentVersionExpiration: { NoncurrentDays: 3 } }, {}],
+  ])("stay with a warning if they %s, until any edit", async (_, first, later) => {
+    const { pass, patch, rules, ofFirst, ofLater } = await restored(first, later);
+
+    expect(await pass(Claim, "apps/one")).toContain("has lifecycle rules that keep objects longer");
+    expect(rules()).toBe(ofLater);
+
+    const additionalConfig = { bucketLifecycle: lifecycleWith(first).replace("{", "{ ") };
+    expect(await patch(Claim, "apps/one", { additionalConfig })).toBe(ready);
+    expect(rules()).toBe(ofFirst);
+  });
+
+  test.each([
+    ["expire sooner", expiring(30), expiring(7)],
+    ["are disabled", expiring(7), { ...expiring(3650), Status: "Disabled" }],
+  ])("are replaced if they %s", async (_, first, later) => {
+    const { pass, rules, ofFirst } = await restored(first, later);
+
+    expect(await pass(Claim, "apps/one")).toBe(ready);
+    expect(rules()).toBe(ofFirst);
+  });
+});
+
 describe("a rule with a condition that RGW drops", () => {
   const condition = "<Filter><ObjectSizeGreaterThan>9</ObjectSizeGreaterThan></Filter>";
   const widened = (xml: string) => xml.replace(condition, "<Prefix></Prefix>");

@@ -6,30 +6,41 @@ import { gate, nothing } from "../../reconcile/deletion/gate.ts";
 import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainClaim } from "./explain.ts";
+import { keepsLonger, meaningOf, partsOf, treeKey } from "./lifecycle-rules.ts";
+
+type Clients = Pick<Act, "ceph" | "record">;
+
+interface Bucket {
+  readonly name: string;
+  readonly owner: Gateway;
+}
+
+/** The outcome for a setting of a bucket, which may stay as it is with a warning. */
+export type SettingOutcome = StepOutcome<string> & { readonly warning?: string };
 
 /**
  * Gives the bucket of `owner` the valid lifecycle in `json`, or none if that is undefined. RGW
  * drops the conditions that it does not know, and then expires more objects. So each new or changed
  * rule is written disabled, and is enabled only once RGW shows it unchanged.
  *
+ * Enabled rules that keep objects longer stay, because `json` may come from a restore of etcd. For
+ * a user's edit, `beginLifecycleEdit` has removed them before.
+ *
  * @throws CephError if RGW refuses the rules
  */
 export async function ensureLifecycle(
-  act: Pick<Act, "ceph" | "record">,
-  { name: bucket, owner }: { readonly name: string; readonly owner: Gateway },
+  act: Clients,
+  { name: bucket, owner }: Bucket,
   json: string | undefined,
-): Promise<StepOutcome<string>> {
+): Promise<SettingOutcome> {
   const wanted = json === undefined ? [] : await rulesIn(json);
   let shown = await getLifecycle(act.ceph, owner, bucket);
   if (areSame(wanted, shown)) return done;
   if (wanted.length === 0) return removeLifecycle(act.ceph, owner, bucket).then(() => done);
+  if (keepsLonger(shown, wanted))
+    return { ...done, warning: explainClaim({ type: "keptLonger", bucket }) };
 
-  const permit = await gate(act, {
-    what: `replace the lifecycle rules of bucket ${bucket}, and enable each once RGW shows it unchanged`,
-    request: { yes: "spec.additionalConfig.bucketLifecycle has these rules" },
-    ownership: { yes: "the bucket belongs to the claim's user" },
-    contents: nothing,
-  });
+  const permit = await gateRules(act, bucket);
   if (permit.state !== "permitted") return permit;
   let written: readonly XmlElement[] = shown;
   // disable, enable, and disable again if the request that enabled a rule has reached an older RGW
@@ -45,6 +56,34 @@ export async function ensureLifecycle(
     ? notYet
     : blocked("BucketRefused", explainClaim({ type: "ruleChanged", ...change }), recheck.refusal);
 }
+
+/**
+ * Replaces rules that keep objects longer than those in `json` by disabled ones. This must come
+ * before the ObjectBucket gets `json`: afterwards, nothing shows that a user has just asked for it.
+ *
+ * @throws CephError if RGW refuses the rules
+ */
+export async function beginLifecycleEdit(
+  act: Clients,
+  { name: bucket, owner }: Bucket,
+  json: string,
+): Promise<StepOutcome<string>> {
+  const wanted = await rulesIn(json);
+  const shown = await getLifecycle(act.ceph, owner, bucket);
+  if (!keepsLonger(shown, wanted)) return done;
+  const permit = await gateRules(act, bucket);
+  if (permit.state !== "permitted") return permit;
+  await setLifecycle(permit, owner, bucket, safeRules(wanted, shown));
+  return done;
+}
+
+const gateRules = (act: Clients, bucket: string) =>
+  gate(act, {
+    what: `replace the lifecycle rules of bucket ${bucket}, and enable each once RGW shows it unchanged`,
+    request: { yes: "spec.additionalConfig.bucketLifecycle has these rules" },
+    ownership: { yes: "the bucket belongs to the claim's user" },
+    contents: nothing,
+  });
 
 async function rulesIn(json: string): Promise<XmlElement[]> {
   const { parseDocument } = await import("../../api/object-bucket-claim/documents.ts");
@@ -97,25 +136,6 @@ function fieldElements(fields: object): XmlElement[] {
     },
   );
 }
-
-/**
- * The conditions and actions of a rule, with its ID. RGW rearranges filters, and shows an empty
- * prefix for a rule without any.
- */
-function partsOf({ children }: XmlElement): XmlElement[] {
-  return children.flatMap((child) => {
-    if (child.name === "Filter" || child.name === "And") return partsOf(child);
-    return child.name === "Status" || (child.name === "Prefix" && child.text === "") ? [] : [child];
-  });
-}
-
-/** Equal for trees that differ only in the order of their elements. */
-function treeKey({ name, text, children }: XmlElement): string {
-  return `${name}(${JSON.stringify(text)}${children.map(treeKey).sort().join()})`;
-}
-
-/** Equal for rules that do the same once they are enabled. */
-const meaningOf = (rule: XmlElement) => treeKey(element("Rule", partsOf(rule)));
 
 function areSame(left: readonly XmlElement[], right: readonly XmlElement[]): boolean {
   const keyOf = (rules: readonly XmlElement[]) =>

@@ -37,11 +37,13 @@ import {
   createOwnBucket,
   ensureSettings,
   type OwnBucket,
+  orRefused,
 } from "./bucket.ts";
 import { claimConfigMap, claimSecret, objectBucket } from "./build.ts";
 import { type Choice, chooseUser } from "./choose-user.ts";
 import { explainClaim } from "./explain.ts";
 import { warnOfIgnored } from "./ignored-keys.ts";
+import { beginLifecycleEdit } from "./lifecycle.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withHoldsDenied, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
@@ -128,10 +130,10 @@ export async function reconcileClaim(
       return { outcome: done };
     });
   if (own !== undefined)
-    await run("settings", async () => ({
-      outcome: done,
-      parts: await ensureSettings(act, own, config, fieldsIn(config)),
-    }));
+    await run("settings", async () => {
+      const parts = await ensureSettings(act, own, config, fieldsIn(config));
+      return { outcome: done, parts, warnings: parts.flatMap(({ warning }) => warning ?? []) };
+    });
   const versioning = await run("versioning", async () =>
     own === undefined ? done : ensureVersioningAndLock(act.ceph, own, config),
   );
@@ -344,7 +346,8 @@ async function ensureAccess(
 }
 
 /**
- * Removes the user and the settings that only the ObjectBucket still names, and then updates it.
+ * Removes the user and the settings that only the ObjectBucket still names, begins an edit of the
+ * lifecycle, and then updates the ObjectBucket.
  */
 async function updateRecord(
   act: Act,
@@ -370,11 +373,16 @@ async function updateRecord(
     });
   if (own !== undefined && source.bound !== undefined && source.bound.user !== uid)
     await changePolicy(act, own.owner, own.name, (policy) => withNewOwner(policy, own.name, uid));
-  const removed = fieldsIn(configOf(record.spec.endpoint?.additionalConfig)).filter(
-    (field) => config[field] === undefined,
-  );
+  const before = configOf(record.spec.endpoint?.additionalConfig);
+  const removed = fieldsIn(before).filter((field) => config[field] === undefined);
   const outcomes: StepOutcome<string>[] =
     own === undefined ? [] : await ensureSettings(act, own, config, removed);
+  const { bucketLifecycle } = config;
+  const isEdited = bucketLifecycle !== before.bucketLifecycle || source.bound?.wasBound !== true;
+  if (own !== undefined && bucketLifecycle !== undefined && isEdited)
+    outcomes.push(
+      await orRefused("bucketLifecycle", beginLifecycleEdit(act, own, bucketLifecycle)),
+    );
   const refusal = outcomes.find((outcome) => !isDone({ outcome }));
   if (refusal !== undefined) return { outcome: refusal };
   const claimRef = { ...record.spec.claimRef, ...wanted.spec.claimRef };

@@ -43,6 +43,12 @@ const has = (objects: number, users: number, buckets: number) => (world: CrashWo
   hasReady(ObjectBucketClaim, { objects, users, buckets })(world) ??
   (world.user.list(ObjectBucket).length === objects ? undefined : "an ObjectBucket is left");
 
+const keeping = (Days: number) => ({
+  additionalConfig: {
+    bucketLifecycle: JSON.stringify({ Rules: [{ Status: "Enabled", Expiration: { Days } }] }),
+  },
+});
+
 const bucketObjectLock = lockFor({ Mode: "COMPLIANCE", Days: 30 });
 
 const createLocked = (world: CrashWorld) =>
@@ -102,6 +108,20 @@ export const workloads: readonly Workload[] = [
         has(1, 1, 1)(world) ??
         (rules.includes("<Prefix>tmp/</Prefix></Filter><Status>Enabled") ? undefined : rules)
       );
+    },
+  },
+  {
+    name: "shorten-lifecycle-of-bucket-claim",
+    from,
+    before: (world) => {
+      createClasses(world);
+      create(world, "own", { storageClassName: "deleted", bucketName: "photos", ...keeping(3650) });
+    },
+    act: (world) => changeSpec(world, ObjectBucketClaim, "apps/own", keeping(7)),
+    wants: (world) => {
+      const rules = dataOf(world.sim).buckets.get("photos")?.lifecycle ?? "no rules";
+      const isShortened = rules.includes("<Status>Enabled</Status><Expiration><Days>7<");
+      return has(1, 1, 1)(world) ?? (isShortened ? undefined : rules);
     },
   },
   {

@@ -2,6 +2,7 @@ import { inFile } from "../in-file.mjs";
 
 const deletion = "src/reconcile/deletion";
 const cluster = "src/kinds/ceph-cluster";
+const claims = "src/kinds/object-bucket-claim";
 const oldDeletions = "src/kinds/old-deletions.test.ts";
 const newLeader = "src/runtime/manager/new-leader.test.ts";
 
@@ -73,10 +74,21 @@ export const mutants = [
     ["removed-mon-is-the-last-member", "no other member serves", " && hasServingMember ?", " ?"],
   ]),
   ...inFile("src/cli/commands/recover/decide.ts", "src/cli/commands/recover/decide.test.ts", [
-    ["recover-passes-over-newer-stores", "newer than the image", "seemsNewer(store) && ", "false && "],
+    [
+      "recover-passes-over-newer-stores",
+      "newer than the image",
+      "seemsNewer(store) && ",
+      "false && ",
+    ],
   ]),
   ...inFile(`${cluster}/csi/ensure-users.ts`, `${cluster}/csi/step.test.ts`, [
     ["revoked-key-returns", "was revoked", "return mayBeRevoked ?", "return false ?"],
+  ]),
+  ...inFile(`${claims}/lifecycle.ts`, `${claims}/lifecycle.test.ts`, [
+    ["old-lifecycle-deletes", "expire later", "if (keepsLonger(shown, wanted))", "if (false)"],
+  ]),
+  ...inFile(`${claims}/reconcile.ts`, `${claims}/lifecycle.test.ts`, [
+    ["edit-of-a-lifecycle-does-not-insist", "expire later", " && isEdited)", " && false)"],
   ]),
   ...inFile("src/runtime/manager/manager.ts", newLeader, [
     ["new-leader-keeps-its-cache", "answers its list", "if (wasStandby)", "if (false)"],

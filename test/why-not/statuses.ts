@@ -60,7 +60,7 @@ const ofReason: Readonly<Record<string, Expected>> = {
 };
 
 const ofCause: Readonly<Record<string, Expected>> = {
-  "a wrong passphrase of an OSD": ["outage", "restore the right one"],
+  "a wrong passphrase of an OSD": ["outage", "do not reboot its node"],
   // these clusters have one OSD, which is too few for any pool
   "a disk that is too small for `osdsPerDevice`": ["outage", "jackdaw disks"],
   "`osdsPerDevice` for a partition or a volume": ["outage", "jackdaw disks"],

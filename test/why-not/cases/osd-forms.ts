@@ -74,7 +74,7 @@ export const osdFormCases: readonly WhyNotCase[] = [
     cause: "a wrong passphrase of an OSD",
     reason: "StartingOSDs",
     message:
-      "exit code 1: the passphrase in Secret <name> does not open OSD <id>; restore the right one",
+      "exit code 1: the passphrase in Secret <name> does not open OSD <id>; do not reboot its node, whose open device may be the last access to the data; restore the right one",
     spec: onClaims,
     plant: (world) => {
       const right = setPassphrase(world, { "dmcrypt-key": btoa("another") });

@@ -59,6 +59,15 @@ const replaceIt = (first: string, osd: string) => [
   advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd)),
 ];
 
+/** The kernel keeps a device decrypted after its OSD has stopped, until the node reboots. */
+const helpWithPassphrase = (restore: string, osd: string) => [
+  advise("do not reboot its node, whose open device may be the last access to the data"),
+  advise(
+    `${restore}; only if it is lost and the device is closed, replace the OSD`,
+    requestCommand("replace", osd),
+  ),
+];
+
 /**
  * The help without its offers to remove or replace this OSD. Each such offer in this file is the
  * last clause of its step, so the remedy before it stays.
@@ -99,12 +108,12 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
     case "passphraseLost":
       return {
         what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`,
-        help: replaceIt("restore it", answer.osd),
+        help: helpWithPassphrase("restore it", answer.osd),
       };
     case "passphraseWrong":
       return {
         what: `the passphrase in ${answer.place} does not open OSD ${answer.osd}`,
-        help: replaceIt("restore the right one", answer.osd),
+        help: helpWithPassphrase("restore the right one", answer.osd),
       };
     case "vaultFailed":
       return {

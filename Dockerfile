@@ -1,7 +1,6 @@
 # The operator's image: Ceph's own, for librados and the command line tools, with Node and the bundled operator on top.
+# It uses no feature of BuildKit, because some distributions ship Docker without it.
 FROM node:24-bookworm-slim AS build
-# amd64 or arm64: BuildKit sets it, but a default here would override its value
-ARG TARGETARCH
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 COPY tools/node tools/node
@@ -13,11 +12,12 @@ ARG JACKDAW_COMMIT
 RUN node tools/build.mjs --image && rm -f dist/*.map dist/chunks/*.map \
  && mkdir -p /koffi/build/koffi \
  && cp node_modules/koffi/package.json node_modules/koffi/index.js /koffi/ \
- && cp -r "node_modules/koffi/build/koffi/linux_$([ "$TARGETARCH" = arm64 ] && echo arm64 || echo x64)" /koffi/build/koffi/
+ && cp -r "node_modules/koffi/build/koffi/linux_$(node -p process.arch)" /koffi/build/koffi/ \
+ && chmod 755 image/rook image/toolbox.sh
 
 FROM quay.io/ceph/ceph:v20.2.5
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
-COPY --chmod=755 image/rook image/toolbox.sh /usr/local/bin/
+COPY --from=build /src/image/rook /src/image/toolbox.sh /usr/local/bin/
 COPY --from=build /koffi /app/node_modules/koffi
 COPY --from=build /src/dist /app
 # If Ceph's image lacks compiled Python, a Pod with a read-only root would compile the same modules for each command
@@ -29,5 +29,8 @@ RUN echo 'rook:x:2016:2016:Ceph operator:/var/lib/rook:/sbin/nologin' >>/etc/pas
 # The test cluster's image and the benchmarks read ENV and ENTRYPOINT, so each stays on one line.
 ENV HOME=/var/lib/rook NODE_ENV=production UV_THREADPOOL_SIZE=128 MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=65536 MALLOC_MMAP_THRESHOLD_=32768 MALLOC_TOP_PAD_=0
 USER 2016:2016
+# The build fails here if this Node cannot call this librados through koffi
+RUN node -e 'const create = require("/app/node_modules/koffi").load("librados.so.2").func("int rados_create(_Out_ void **, const char *)"); \
+  require("node:assert").equal(create([null], "admin"), 0)'
 # V8 keeps its heap small, and compiles to machine code only the functions that run often
 ENTRYPOINT ["/usr/local/bin/node", "--max-semi-space-size=2", "--no-sparkplug", "--heap-growing-percent=50", "/app/main.mjs"]

@@ -175,8 +175,6 @@ describe("the pages", () => {
     expect(pushed).toBe(built);
     expect(deploy).toContain(`--image ${built ?? "no image"} `);
     expect(copied.filter((path) => !isThere(path) || ignored.includes(path))).toEqual([]);
-    // with a default value, an image for arm64 would contain libraries for amd64
-    expect(dockerfile).toMatch(/^ARG TARGETARCH$/m);
     expect(dockerfile).toContain(`FROM node:${textOf(".node-version").trim()}-`);
     expect(textOf("manifests/cluster.yaml")).toContain(
       `image: ${/^FROM (quay\S+)$/m.exec(dockerfile)?.[1] ?? "no Ceph"}\n`,

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, realpath, rm } from "node:fs/promises";
+import { mkdtemp, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { version } from "../../../src/version.ts";
@@ -113,6 +113,18 @@ test("the image has the bundle and koffi for one platform, and neither source ma
   expect(await buildah("run", container, "--", "rook", "version")).toContain(
     `jackdaw: v${version}`,
   );
+});
+
+test("the build fails with the koffi of another architecture", async () => {
+  const dockerfile = await readFile(join(top, "Dockerfile"), "utf8");
+  const wrongKoffi = "COPY linux_arm64 /app/node_modules/koffi/build/koffi/linux_x64";
+  const lastSteps = dockerfile.slice(dockerfile.indexOf("\nUSER "));
+  const file = join(folder, "Dockerfile");
+  await writeFile(file, `FROM ${image}\n${wrongKoffi}${lastSteps}`);
+
+  await expect(
+    buildah("build", "--pull-never", "--file", file, join(top, "node_modules/koffi/build/koffi")),
+  ).rejects.toThrow(/koffi\.node/);
 });
 
 describe("in a cluster", () => {

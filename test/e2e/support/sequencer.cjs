@@ -20,6 +20,7 @@ const alone = [
   "partitions",
   "release",
   "two-step-rule",
+  "arm64-alone",
   "broker-alone",
   "capacity-alone",
   "capacity-crush-alone",

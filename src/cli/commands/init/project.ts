@@ -16,6 +16,12 @@ const compilerOptions = {
   skipLibCheck: true,
 } as const;
 
+/** npm 12 installs a dependency from Git or from a URL only if the project allows that. */
+function npmSettings(source: string): Record<string, string> {
+  if (source.startsWith("file:")) return {};
+  return { ".npmrc": `${source.startsWith("git") ? "allow-git" : "allow-remote"}=root\n` };
+}
+
 /** The files of a new project, by name. `source` is what npm installs as this package. */
 export function projectFiles(name: string, source: string): Record<string, string> {
   const { engines, dependencies, devDependencies } = manifest;
@@ -34,6 +40,7 @@ export function projectFiles(name: string, source: string): Record<string, strin
         typescript: devDependencies.typescript,
       },
     }),
+    ...npmSettings(source),
     "tsconfig.json": json({ compilerOptions }),
     "operator.ts": named(operator),
     "operator.test.ts": test,

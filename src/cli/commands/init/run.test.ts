@@ -69,6 +69,15 @@ test.each([
   expect(said).not.toContain("hidden");
 });
 
+test.each([
+  ["git+https://git.example.org/jackdaw.git#1234", "allow-git=root\n"],
+  ["https://example.org/jackdaw.tgz", "allow-remote=root\n"],
+])("a project lets npm 12 install the package from %s", (resolved, settings) => {
+  installFrom(resolved);
+  init("web");
+  expect(readFileSync(join(cwd, "web/.npmrc"), "utf8")).toBe(settings);
+});
+
 test("a clone gives a project that depends on the clone", () => {
   mkdirSync(join(cwd, "node_modules/jackdaw/.git"));
   init("web");

@@ -13,7 +13,7 @@ import { quoteArgument, SettingsError } from "../../frame/read-flags.ts";
 import { projectFiles } from "./project.ts";
 
 const throughNpx =
-  "run: npx --package PACKAGE jackdaw init NAME, with a Git URL or a tarball as PACKAGE";
+  "run: npx --allow-git=all --package PACKAGE jackdaw init NAME, with a Git URL or a tarball as PACKAGE";
 
 /**
  * `jackdaw init NAME`: writes a project into the folder NAME below `cwd`, and returns what to

@@ -11,36 +11,17 @@ const immutable = {
   type: "string",
   ...extension("validations", [{ rule: "self == oldSelf", message: "field is immutable" }]),
 } as const;
-const secrets = {
+const secretReference = {
   type: "object",
-  properties: {
-    controllerPublishSecret: {
-      type: "object",
-      ...extension("map-type", "atomic"),
-      properties: { name: text, namespace: text },
-    },
-  },
+  ...extension("map-type", "atomic"),
+  properties: { name: text, namespace: text },
 } as const;
 
-/**
- * The kinds of ceph-csi-operator that the operator writes, with the fields and limits of release
- * 1.0.4.
- */
-export const csiDefinitions: readonly CustomResourceDefinition[] = [
-  defineCrd(CephConnection, {
-    type: "object",
-    required: ["monitors"],
-    properties: {
-      monitors: { type: "array", minItems: 1, items: text },
-      readAffinity: {
-        type: "object",
-        required: ["crushLocationLabels"],
-        properties: { crushLocationLabels: { type: "array", minItems: 1, items: text } },
-      },
-      rbdMirrorDaemonCount: { type: "integer", minimum: 1 },
-    },
-  }),
-  defineCrd(ClientProfile, {
+/** The schema of a ClientProfile's spec, whose drivers have Secrets with these purposes. */
+function profileSpec(...purposes: string[]): Parameters<typeof defineCrd>[1] {
+  const properties = Object.fromEntries(purposes.map((name) => [name, secretReference]));
+  const secrets = { type: "object", properties };
+  return {
     type: "object",
     required: ["cephConnectionRef"],
     properties: {
@@ -61,5 +42,33 @@ export const csiDefinitions: readonly CustomResourceDefinition[] = [
       },
       rbd: { type: "object", properties: { radosNamespace: immutable, cephCsiSecrets: secrets } },
     },
+  };
+}
+
+/**
+ * The kinds of ceph-csi-operator that the operator writes, with the fields and limits of release
+ * 1.0.4.
+ */
+export const csiDefinitions: readonly CustomResourceDefinition[] = [
+  defineCrd(CephConnection, {
+    type: "object",
+    required: ["monitors"],
+    properties: {
+      monitors: { type: "array", minItems: 1, items: text },
+      readAffinity: {
+        type: "object",
+        required: ["crushLocationLabels"],
+        properties: { crushLocationLabels: { type: "array", minItems: 1, items: text } },
+      },
+      rbdMirrorDaemonCount: { type: "integer", minimum: 1 },
+    },
   }),
+  defineCrd(ClientProfile, profileSpec("controllerPublishSecret")),
 ];
+
+/** The ClientProfile of release 1.1.0. */
+export const newerProfileDefinition: CustomResourceDefinition = defineCrd(
+  ClientProfile,
+  profileSpec("controllerPublishSecret", "nodePublishSecret"),
+  { type: "object", properties: { phase: text, message: text } },
+);

@@ -5,10 +5,11 @@ type Schema = NonNullable<
   NonNullable<CustomResourceDefinition["spec"]["versions"][number]["schema"]>["openAPIV3Schema"]
 >;
 
-/** The definition of another operator's kind, with this schema for `spec`. */
+/** The definition of another operator's kind, with these schemas for `spec` and `status`. */
 export function defineCrd(
   { apiVersion, kind, plural, namespaced }: Kind,
   spec: Schema,
+  status?: Schema,
 ): CustomResourceDefinition {
   const [group = "", version = ""] = apiVersion.split("/");
   return {
@@ -24,7 +25,10 @@ export function defineCrd(
           name: version,
           served: true,
           storage: true,
-          schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
+          schema: {
+            openAPIV3Schema: { type: "object", properties: { spec, ...(status && { status }) } },
+          },
+          ...(status && { subresources: { status: {} } }),
         },
       ],
     },

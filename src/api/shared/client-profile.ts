@@ -1,14 +1,25 @@
 import { defineKind, type KubeObject } from "../../kube/index.ts";
 
+/** A Secret that the drivers read. */
+export interface SecretReference {
+  readonly name: string;
+  readonly namespace: string;
+}
+
 /** Secrets for what a driver does without a StorageClass, such as fencing a node. */
 export interface ProfileSecrets {
-  readonly controllerPublishSecret: { readonly name: string; readonly namespace: string };
+  readonly controllerPublishSecret: SecretReference;
+  /**
+   * For the limits of RBD volumes whose StorageClass names no such Secret. Only the CRD of
+   * ceph-csi-operator 1.1 and later has it.
+   */
+  readonly nodePublishSecret?: SecretReference;
 }
 
 /**
  * What the CSI drivers do for one `clusterID` of StorageClasses; a kind of ceph-csi-operator. Its
  * name is that id, and it is in the namespace of the drivers. Only the fields that the operator
- * uses, and that all releases of ceph-csi-operator since 1.0 have.
+ * uses.
  */
 export interface ClientProfile extends KubeObject {
   readonly spec: {
@@ -34,6 +45,8 @@ export interface ClientProfile extends KubeObject {
       readonly cephCsiSecrets?: ProfileSecrets;
     };
   };
+  /** ceph-csi-operator writes a phase from 1.1 on. */
+  readonly status?: { readonly phase?: string };
 }
 
 export const ClientProfile = defineKind<ClientProfile>({

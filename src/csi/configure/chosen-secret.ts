@@ -1,4 +1,4 @@
-import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
+import type { ProfileSecrets, SecretReference } from "../../api/shared/client-profile.ts";
 import { Secret, type StoredReader } from "../../kube/index.ts";
 
 /**
@@ -11,6 +11,7 @@ export const csiSecrets = {
     name: "rook-csi-rbd-provisioner",
     annotation: "csi.rook.io/RBDProvisionerSecret",
   },
+  rbdNode: { name: "rook-csi-rbd-node", annotation: "csi.rook.io/RBDNodeSecret" },
   cephfsProvisioner: {
     name: "rook-csi-cephfs-provisioner",
     annotation: "csi.rook.io/CephFSProvisionerSecret",
@@ -18,19 +19,25 @@ export const csiSecrets = {
 } as const;
 
 /**
- * The Secret for the ClientProfile of a subvolume group or RADOS namespace: the first by name that
- * a user annotated for this purpose, or the usual one. Reads all Secrets of the namespace, which
- * the operator caches.
+ * The Secrets of a driver for the ClientProfile of a subvolume group or RADOS namespace. Each is the
+ * first by name that a user annotated for its purpose, or the usual one. Reads all Secrets of the
+ * namespace, which the operator caches.
  */
-export async function chosenSecret(
+export async function chosenSecrets(
   kube: StoredReader,
   namespace: string,
-  which: keyof typeof csiSecrets,
+  driver: "rbd" | "cephfs",
 ): Promise<ProfileSecrets> {
-  const { name, annotation } = csiSecrets[which];
-  const annotated = (await kube.list(Secret, { namespace }))
-    .filter(({ metadata }) => metadata.annotations?.[annotation] === "true")
-    .map((secret) => secret.metadata.name);
-  const [chosen = name] = annotated.sort();
-  return { controllerPublishSecret: { name: chosen, namespace } };
+  const secrets = await kube.list(Secret, { namespace });
+  const chosen = (which: keyof typeof csiSecrets): SecretReference => {
+    const { name: usual, annotation } = csiSecrets[which];
+    const annotated = secrets
+      .filter(({ metadata }) => metadata.annotations?.[annotation] === "true")
+      .map((secret) => secret.metadata.name);
+    const [name = usual] = annotated.sort();
+    return { name, namespace };
+  };
+  return driver === "rbd"
+    ? { controllerPublishSecret: chosen("rbdProvisioner"), nodePublishSecret: chosen("rbdNode") }
+    : { controllerPublishSecret: chosen("cephfsProvisioner") };
 }

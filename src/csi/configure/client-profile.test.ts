@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
-import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
+import { csiDefinitions, newerProfileDefinition } from "../../../test/support/csi-definitions.ts";
 import { defineCrd } from "../../../test/support/define-crd.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { fieldManager } from "../../daemons/names.ts";
@@ -9,7 +9,7 @@ import { silentLogger } from "../../kube/logger.ts";
 import { defineKind, type KubeObject } from "../../kube/object.ts";
 import { createFakeKube, type FakeKube } from "../../simkube/api/fake-kube.ts";
 import type { CsiClients } from "./apply-own.ts";
-import { chosenSecret } from "./chosen-secret.ts";
+import { chosenSecrets } from "./chosen-secret.ts";
 import { ensureClientProfile } from "./ensure-client-profile.ts";
 import { isCsiInstalled } from "./is-csi-installed.ts";
 import { removeClientProfile } from "./remove-client-profile.ts";
@@ -109,6 +109,41 @@ describe("the ClientProfile of an object", () => {
     expect(await find()).toBeUndefined();
   });
 
+  describe("with the Secret for RBD's nodes", () => {
+    const controllerPublishSecret = { name: "provisioner", namespace: "rook-ceph" };
+    const nodePublishSecret = { name: "node", namespace: "rook-ceph" };
+    const spec = { rbd: { cephCsiSecrets: { controllerPublishSecret, nodePublishSecret } } };
+    const installNewerCrd = () =>
+      kube.apply(CustomResourceDefinition, newerProfileDefinition, { fieldManager: "helm" });
+    const secretsAfterPass = async () => {
+      await ensureClientProfile(clients, { ...wanted, spec });
+      return (await find())?.spec.rbd?.cephCsiSecrets;
+    };
+
+    test("keeps the one that Rook wrote", async () => {
+      await installNewerCrd();
+      await kube
+        .writesAs("rook")
+        .create(ClientProfile, { ...written, spec: { ...written.spec, ...spec } });
+
+      expect(await secretsAfterPass()).toEqual(spec.rbd.cephCsiSecrets);
+      expect((await find())?.metadata.annotations).toHaveProperty(["ceph.rook.io/owner"]);
+    });
+
+    test("rests without it under an older CRD, and gets it under a newer ceph-csi-operator", async () => {
+      await secretsAfterPass();
+      kube.clearWrites();
+      expect(await secretsAfterPass()).toEqual({ controllerPublishSecret });
+      expect(kube.writes()).toEqual([]);
+
+      await installNewerCrd();
+      const status = { phase: "Ready" };
+      await kube.mergePatch(ClientProfile, key, { status }, { subresource: "status" });
+
+      expect(await secretsAfterPass()).toEqual(spec.rbd.cephCsiSecrets);
+    });
+  });
+
   test("is not written again if nothing differs", async () => {
     await ensureClientProfile(clients, wanted);
     kube.clearWrites();
@@ -198,12 +233,23 @@ describe("the ClientProfile of an object", () => {
   });
 
   test.each([
-    ["cephfsProvisioner", "rook-csi-cephfs-provisioner", "csi.rook.io/CephFSProvisionerSecret"],
-    ["rbdProvisioner", "rook-csi-rbd-provisioner", "csi.rook.io/RBDProvisionerSecret"],
+    [
+      "cephfs",
+      "controllerPublishSecret",
+      "rook-csi-cephfs-provisioner",
+      "csi.rook.io/CephFSProvisionerSecret",
+    ],
+    ["rbd", "nodePublishSecret", "rook-csi-rbd-node", "csi.rook.io/RBDNodeSecret"],
+    [
+      "rbd",
+      "controllerPublishSecret",
+      "rook-csi-rbd-provisioner",
+      "csi.rook.io/RBDProvisionerSecret",
+    ],
   ] as const)(
-    "names the Secret that a user annotated as %s, else the usual one",
-    async (which, usual, annotation) => {
-      const of = async () => (await chosenSecret(kube, "rook-ceph", which)).controllerPublishSecret;
+    "names for %s the %s that a user annotated, else the usual one",
+    async (driver, field, usual, annotation) => {
+      const of = async () => (await chosenSecrets(kube, "rook-ceph", driver))[field];
       expect(await of()).toEqual({ name: usual, namespace: "rook-ceph" });
       const annotations = { [annotation]: "true" };
       await kube.create(Secret, {

@@ -3,7 +3,7 @@ import { blocked, done, recheck, type StepOutcome, waiting } from "../../reconci
 import { applyOwn, type CsiClients } from "./apply-own.ts";
 import { clientProfile } from "./build.ts";
 import { explainProfile } from "./explain.ts";
-import type { ProfileOwner } from "./profile-owner.ts";
+import { isMarked, type ProfileOwner } from "./profile-owner.ts";
 import type { ProfileReason } from "./reasons.ts";
 
 /** The ClientProfile of an object. */
@@ -51,7 +51,9 @@ export async function ensureClientProfile(
 ): Promise<EnsuredProfile> {
   const key = { namespace: operatorNamespace, name: clusterId };
   const place = { owner, ...key };
-  const applied = await applyOwn(clients, ClientProfile, place, () => clientProfile(place, spec));
+  const applied = await applyOwn(clients, ClientProfile, place, (found) =>
+    clientProfile(place, mayHaveNodeSecret(found) ? spec : withoutNodeSecret(spec)),
+  );
   switch (applied.type) {
     case "applied":
     case "noKind":
@@ -71,4 +73,21 @@ export async function ensureClientProfile(
         remarks: [],
       };
   }
+}
+
+/**
+ * Whether the object shows that its CRD has `nodePublishSecret`; the API server refuses an apply
+ * with an unknown field. ceph-csi-operator got that field together with the phase, which it writes
+ * at once. The phase counts only in the operator's own object, so that it adopts a restored one.
+ */
+function mayHaveNodeSecret(found: ClientProfile | undefined): boolean {
+  if (found === undefined) return false;
+  const hasNewerCrd = isMarked(found) && found.status?.phase !== undefined;
+  return hasNewerCrd || found.spec.rbd?.cephCsiSecrets?.nodePublishSecret !== undefined;
+}
+
+function withoutNodeSecret(spec: WantedProfile["spec"]): WantedProfile["spec"] {
+  if (spec.rbd?.cephCsiSecrets === undefined) return spec;
+  const { nodePublishSecret: _, ...cephCsiSecrets } = spec.rbd.cephCsiSecrets;
+  return { ...spec, rbd: { ...spec.rbd, cephCsiSecrets } };
 }

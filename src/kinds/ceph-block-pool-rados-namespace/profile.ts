@@ -4,7 +4,7 @@ import {
   placeOf,
 } from "../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
-import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
+import { chosenSecrets } from "../../csi/configure/chosen-secret.ts";
 import {
   type EnsuredProfile,
   ensureClientProfile,
@@ -30,7 +30,7 @@ export async function ensureProfile(
     owner: { kind: CephBlockPoolRadosNamespace, namespace, name: owner.metadata.name },
     operatorNamespace,
     clusterId: clusterIdOf(object),
-    spec: profileSpec(object, await chosenSecret(act.kube, namespace, "rbdProvisioner")),
+    spec: profileSpec(object, await chosenSecrets(act.kube, namespace, "rbd")),
   });
 }
 

@@ -6,7 +6,7 @@ import {
   groupNameOf,
 } from "../../api/ceph-filesystem-subvolume-group/subvolume-group.ts";
 import type { ProfileSecrets } from "../../api/shared/client-profile.ts";
-import { chosenSecret } from "../../csi/configure/chosen-secret.ts";
+import { chosenSecrets } from "../../csi/configure/chosen-secret.ts";
 import {
   type EnsuredProfile,
   ensureClientProfile,
@@ -37,7 +37,7 @@ export async function ensureProfile(world: World, act: Act): Promise<EnsuredProf
     spec: profileSpec(
       object,
       clusterSpec,
-      await chosenSecret(act.kube, namespace, "cephfsProvisioner"),
+      await chosenSecrets(act.kube, namespace, "cephfs"),
       ofDriver,
     ),
   });

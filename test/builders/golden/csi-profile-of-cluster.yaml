@@ -20,3 +20,6 @@ spec:
       controllerPublishSecret:
         name: rook-csi-rbd-provisioner
         namespace: rook-ceph
+      nodePublishSecret:
+        name: rook-csi-rbd-node
+        namespace: rook-ceph

@@ -79,15 +79,18 @@ export function defaultProfile(
   { namespace, spec }: BuildContext,
   ofDriver?: MountOptions,
 ): Omit<ClientProfile["spec"], "cephConnectionRef"> {
-  const secret = ({ name }: { readonly name: string }) => ({
-    controllerPublishSecret: { name, namespace },
-  });
+  const secret = ({ name }: { readonly name: string }) => ({ name, namespace });
   return {
     cephFs: {
       ...mountOptionsOf(spec, ofDriver),
-      cephCsiSecrets: secret(csiSecrets.cephfsProvisioner),
+      cephCsiSecrets: { controllerPublishSecret: secret(csiSecrets.cephfsProvisioner) },
     },
-    rbd: { cephCsiSecrets: secret(csiSecrets.rbdProvisioner) },
+    rbd: {
+      cephCsiSecrets: {
+        controllerPublishSecret: secret(csiSecrets.rbdProvisioner),
+        nodePublishSecret: secret(csiSecrets.rbdNode),
+      },
+    },
   };
 }
 

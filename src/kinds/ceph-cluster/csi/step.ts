@@ -6,7 +6,7 @@ import { versionsOf } from "../../../ceph/daemons-at-version.ts";
 import { applyOwn } from "../../../csi/configure/apply-own.ts";
 import { cephConnection } from "../../../csi/configure/build.ts";
 import { CephConnection } from "../../../csi/configure/ceph-connection.ts";
-import { chosenSecret } from "../../../csi/configure/chosen-secret.ts";
+import { chosenSecrets } from "../../../csi/configure/chosen-secret.ts";
 import { ensureClientProfile } from "../../../csi/configure/ensure-client-profile.ts";
 import { driverMountOptions, withProtocolOf } from "../../../csi/configure/mount-options.ts";
 import { appOf } from "../../../daemons/labels.ts";
@@ -119,8 +119,8 @@ export async function ensureExternalCsi(
     ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
   if (!(await ensureConnection(world, act, { mons, versions })))
     return { outcome: done, remarks: await classRemarks(world, act, undefined) };
-  const rbd = await chosenSecret(act.kube, namespace, "rbdProvisioner");
-  const cephFs = await chosenSecret(act.kube, namespace, "cephfsProvisioner");
+  const rbd = await chosenSecrets(act.kube, namespace, "rbd");
+  const cephFs = await chosenSecrets(act.kube, namespace, "cephfs");
   const secrets = await act.kube.list(Secret, { namespace });
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
   const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];

@@ -21,3 +21,9 @@ export function majorOf(release: string): number | undefined {
   const index = releases.indexOf(release);
   return index < 0 ? undefined : firstMajor + index;
 }
+
+/** From this major version on, the autoscaler aims at 200 PGs for each OSD. */
+export const majorWithMorePgs = 21;
+
+/** The option for that target, with its default in earlier releases. */
+export const formerPgTarget = { name: "mon_target_pg_per_osd", value: "100" } as const;

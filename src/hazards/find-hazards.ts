@@ -9,6 +9,7 @@ import { minSizeRules } from "./min-size-rules.ts";
 import { nfsRules } from "./nfs-rules.ts";
 import { nodeRules } from "./node-rules.ts";
 import { overrideRules } from "./override-rules.ts";
+import { pgTargetRules } from "./pg-target-rules.ts";
 import { poolRules } from "./pool-rules.ts";
 import { resourceRules } from "./resource-rules.ts";
 import { spaceRules } from "./space-rules.ts";
@@ -23,6 +24,7 @@ export const hazardRules = {
   ...stretchRules,
   ...deviceRules,
   ...resourceRules,
+  ...pgTargetRules,
   ...nodeRules,
   ...spaceRules,
   ...poolRules,

@@ -105,6 +105,14 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     change: { storage: { nodes: [{ name: "node1", deviceFilter: "^/dev/disk/by-id/a" }] } },
   },
   OsdSettingIgnored: { change: { storage: { config: { encryptedDevices: "true" } } } },
+  SmallOsdsGetMorePgs: {
+    start: {
+      spec: {
+        cephVersion: { ...image("21.2.0").cephVersion, allowUnsupported: true },
+        resources: { osd: { requests: { memory: "2Gi" } } },
+      },
+    },
+  },
   RequestAboveLimit: {
     change: { resources: { cleanup: { limits: { memory: "1Gi" }, requests: { memory: "2Gi" } } } },
   },

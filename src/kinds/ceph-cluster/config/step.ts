@@ -26,6 +26,7 @@ import type { World } from "../pass/world.ts";
 import { defaultOptions } from "./default-options.ts";
 import { type ConfigProblem, explainConfig, sayOldClients, sayOutgrown } from "./explain.ts";
 import { keptOptions, leftOver, toEmpty } from "./leftovers.ts";
+import { pgTargetChanges } from "./pg-target.ts";
 import { secretOptions } from "./secret-options.ts";
 import { type WantedOption, wantedOptions } from "./wanted-options.ts";
 
@@ -66,8 +67,12 @@ export async function ensureConfig(
   const inConf = optionsInConf(override?.data?.["config"] ?? "");
   const running = versions?.plan.daemons.map(({ version }) => version);
   const defaults = defaultOptions(status, current, requested, inConf, running);
+  const pgTarget =
+    versions &&
+    (await pgTargetChanges(act.ceph, versions.plan, current, [...requested, ...inConf]));
   const missing = [
     ...defaults.options,
+    ...(pgTarget?.missing ?? []),
     ...toEmpty(wanted, current),
     ...(await missingOptions(act.ceph, wanted, current)),
   ];
@@ -80,6 +85,7 @@ export async function ensureConfig(
     act.record({ type: "Warning", reason: "SettingRemoved", message: sayOutgrown(timer) });
   const needless = [
     ...defaults.outgrown,
+    ...(pgTarget?.needless ?? []),
     ...leftOver(wanted, current, { hasExporters: hasExporters(world) }),
   ];
   await Promise.all(

@@ -78,6 +78,10 @@ But a class that exists keeps its form: Kubernetes allows no change.
 {{- $common := dict "root" $root "owner" $pool.name "provisioner" (include "cluster.driver" (list $root "rbd")) "mayBeDefault" true }}
 {{- $class := omit $pool.storageClass "parameters" "volumeBindingMode" "mountOptions" "allowedTopologies" }}
 {{- $live := lookup "storage.k8s.io/v1" "StorageClass" "" ($class.name | default $pool.name) }}
+{{- range $name, $given := pick $pool.parameters "mapOptions" "unmapOptions" }}
+{{- $text := include "common.text" (list $given) }}
+{{- if and $text (or (not $live) (hasKey $live.parameters $name)) }}{{ $_ := set $plain $name $text }}{{ $_ := set $own $name $text }}{{ end }}
+{{- end }}
 {{- if kindIs "invalid" $class.allowVolumeExpansion }}{{ $_ := set $class "allowVolumeExpansion" ($live.allowVolumeExpansion | default false) }}{{ end }}
 {{- $rooks := include "cluster.storageClass" (set (set (omit $common) "class" $class) "parameters" $plain) }}
 {{- $full := include "cluster.storageClass" (set (set (omit $common) "class" $pool.storageClass) "parameters" $own) }}
@@ -102,6 +106,9 @@ But a class that exists keeps its form: Kubernetes allows no change.
 {{- $parameters := deepCopy $class.parameters }}
 {{- include "cluster.addParameters" (dict "in" $parameters "given" $pool.storageClass.parameters "live" $class.parameters "root" $) }}
 {{- $given := set (omit $pool.storageClass) "parameters" $parameters }}
+{{- range $name, $value := pick $pool.parameters "mapOptions" "unmapOptions" }}
+{{- if and $value (not (hasKey $class.parameters $name)) }} cephECBlockPools[{{ $index }}].parameters.{{ $name }}{{ end }}
+{{- end }}
 {{- range $name := list "allowedTopologies" "mountOptions" "parameters" "volumeBindingMode" }}
 {{- if and (get $given $name) (ne (toJson (get $given $name)) (toJson (get $class $name))) }} cephECBlockPools[{{ $index }}].storageClass.{{ $name }}{{ end }}
 {{- end }}

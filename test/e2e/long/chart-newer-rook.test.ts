@@ -14,6 +14,14 @@ const clusterRelease = ["rook-ceph-cluster", chart("rook-ceph-cluster")];
 const imageSet = "rook-csi-operator-image-set-configmap";
 const manager = "ceph-csi-controller-manager";
 
+const codedSpec = {
+  metadataPool: { replicated: { size: 3 } },
+  dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
+};
+const pinsNewerOperator = {
+  "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.1.0" } } } },
+};
+
 function crdOf(kind: string) {
   const plural = `${kind.toLowerCase()}s`;
   const schema = {
@@ -128,6 +136,9 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       });
       expect(await csiOf(bench)).toEqual({ ...newer, tags: ["v1.1.0", "none", "v4.1.0"] });
 
+      await helm(["upgrade", ...operatorRelease], { ...values, ...pinsNewerOperator });
+      expect(await csiOf(bench)).toMatchObject({ newerCrds: 2, hasNewerRights: true });
+
       await helm(["upgrade", ...operatorRelease], { ...values, csi: { allowDowngrade: true } });
       expect(await csiOf(bench)).toEqual({
         tags: ["v1.0.4", "v3.17.1", "v4.12.0"],
@@ -135,6 +146,49 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
         hasNewerRights: false,
         policies: [],
       });
+    }));
+
+  test("is the only way to its ceph-csi-operator, unless Helm cannot look at the cluster", () =>
+    withHelmBench(version, async ({ helm }) => {
+      await expect(
+        helm(["install", ...operatorRelease, "--create-namespace"], pinsNewerOperator),
+      ).rejects.toThrow(/image is \S+:v1.1.0, .*; remove its tag/);
+      expect(await helm(["template", ...operatorRelease], pinsNewerOperator)).toContain(
+        "ceph-csi-operator:v1.1.0",
+      );
+    }));
+
+  test("gives the mapOptions of an erasure coded pool only to a new class", () =>
+    withHelmBench(version, async ({ helm, kubectl, list }) => {
+      await helm([
+        "install",
+        ...operatorRelease,
+        "--create-namespace",
+        "--set",
+        "csi.installCsiOperator=false",
+      ]);
+      await whenCrdsAreEstablished(kubectl);
+      const options = { mapOptions: "queue_depth=256", unmapOptions: "force" };
+      const upgrade = (parametersOfPools: Record<string, object>) =>
+        helm(["upgrade", "--install", ...clusterRelease], {
+          cephECBlockPools: Object.entries(parametersOfPools).map(([name, parameters]) => ({
+            name,
+            spec: codedSpec,
+            parameters: { clusterID: namespace, ...parameters },
+            storageClass: { enabled: true, name },
+          })),
+        });
+      await upgrade({ old: {} });
+      await upgrade({ old: options, added: options });
+
+      const notes = await upgrade({ old: options, added: options });
+
+      const classes = await list("storageclasses");
+      expect(classes["added"]).toMatchObject({ parameters: options });
+      expect(classes["old"]).not.toHaveProperty("parameters.mapOptions");
+      expect(notes.match(/cephECBlockPools\S+\.mapOptions/g)).toEqual([
+        "cephECBlockPools[0].parameters.mapOptions",
+      ]);
     }));
 
   test("is the only source of what stays: a value that a user removes has its default again", () =>
@@ -147,10 +201,10 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       };
       const pinned = {
         csi: { cephcsi: { tag: "v3.100.0" }, attacher: { tag: "v4.100.0" }, resizer: { tag: "" } },
-        "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.100.0" } } } },
+        "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.0.100" } } } },
       };
       expect(await images(pinned)).toEqual(
-        expect.arrayContaining(["v1.100.0", "v3.100.0", "v4.100.0"]),
+        expect.arrayContaining(["v1.0.100", "v3.100.0", "v4.100.0"]),
       );
       expect(await images({ csi: { attacher: { tag: "v4.12.0" } } })).toEqual(
         expect.arrayContaining(["v1.0.4", "v3.17.1", "v4.12.0", "v2.1.0"]),
@@ -195,13 +249,9 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
         "csi.installCsiOperator=false",
       ]);
       await whenCrdsAreEstablished(kubectl);
-      const spec = {
-        metadataPool: { replicated: { size: 3 } },
-        dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
-      };
       const coded = {
         name: "coded",
-        spec,
+        spec: codedSpec,
         parameters: { clusterID: namespace },
         storageClass: { enabled: true, name: "coded" },
       };

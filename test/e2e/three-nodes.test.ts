@@ -16,8 +16,12 @@ import { expectHealthyCeph, expectObjectRoundTrip } from "./support/expectations
 import { getObject, kubectl } from "./support/kubectl.ts";
 import { namespace, operator } from "./support/operator.ts";
 import { stableStatus } from "./support/stable-status.ts";
+import { testCluster } from "./support/test-cluster.ts";
 import { shareThreeNodes } from "./support/three-nodes.ts";
 
+/** The table of refusals is that of Debian's build of one version. */
+const isRecordedCeph =
+  !process.env["CEPH_IMAGE"] && (await testCluster.cephVersion("sid")) === "20.2.4";
 const daemons = { mons: 3, mgrs: 2, osds: 3 };
 
 describe("a CephCluster on three nodes", () => {
@@ -101,8 +105,7 @@ describe("a CephCluster on three nodes", () => {
   );
 
   // last, since Ceph's health changes for a while with what the table makes and removes
-  // the table is that of Debian's Ceph
-  (process.env["CEPH_IMAGE"] ? test.skip : test)(
+  (isRecordedCeph ? test : test.skip)(
     "has a Ceph that refuses what the simulated one refuses",
     async () => {
       const { asked, differences } = await askAll("20.2.4", askCeph);

@@ -17,6 +17,9 @@ import { namespace } from "./support/operator.ts";
 import { testCluster } from "./support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "./support/upgrade.ts";
 
+const oldVersion = await testCluster.cephVersion("trixie");
+const newVersion = await testCluster.cephVersion("sid");
+
 /** The daemons in the order of an update; which mgr comes first follows from which is active. */
 const mons = ["mon-a", "mon-b", "mon-c"];
 const mgrs = ["mgr-a", "mgr-b"];
@@ -34,12 +37,16 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
 
   afterAll(() => testCluster.down());
 
-  test("Ceph 18.2.7 refuses what the simulated one refuses", async () => {
-    const { asked, differences } = await askAll("18.2.7", askCeph);
+  // the table is that of one version
+  (oldVersion === "18.2.7" ? test : test.skip)(
+    "Ceph 18.2.7 refuses what the simulated one refuses",
+    async () => {
+      const { asked, differences } = await askAll("18.2.7", askCeph);
 
-    console.log(`asked ${asked} commands of a table`);
-    expect(differences).toEqual([]);
-  });
+      console.log(`asked ${asked} commands of a table`);
+      expect(differences).toEqual([]);
+    },
+  );
 
   test("is Ready with a dashboard that the image of 18.2 lacks, and says so", async () => {
     await enableDashboard(true);
@@ -53,7 +60,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     } finally {
       await enableDashboard(false);
     }
-    await waitForVersion("18.2.7");
+    await waitForVersion(oldVersion);
   });
 
   test("an image without Ceph, one that is nowhere, and an older one touch nothing", async () => {
@@ -69,12 +76,12 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
       await eventually(`what is wrong with ${image} is said`, async () => {
         const { status } = await readCephCluster();
         expect(status?.message).toMatch(said);
-        expect(status?.message).toContain("meanwhile the cluster stays at 18.2.7");
+        expect(status?.message).toContain(`meanwhile the cluster stays at ${oldVersion}`);
       });
     }
     expect(await generations()).toEqual(before);
     await setImage(from);
-    await waitForVersion("18.2.7");
+    await waitForVersion(oldVersion);
   });
 
   test("goes daemon by daemon while a client writes: nothing is lost, and no write waits for long", async () => {
@@ -83,7 +90,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     await setImage(to);
     await eventually(
       "one OSD is at the new version",
-      async () => expect(await clusterFindings()).toContain("OSDs: 1 of 3 at 20.2.4"),
+      async () => expect(await clusterFindings()).toContain(`OSDs: 1 of 3 at ${newVersion}`),
       {
         seconds: 240,
         everyMs: 200,
@@ -92,7 +99,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     // a user deletes Pods during the update
     await kubectl(["delete", "pod", "-n", namespace, "-l", "osd=2", "--wait=false"]);
     await kubectl(["delete", "pod", "-n", namespace, "-l", "mgr=a", "--wait=false"]);
-    await waitForVersion("20.2.4");
+    await waitForVersion(newVersion);
     const seconds = (Date.now() - began) / 1000;
     const load = await endClientLoad();
 
@@ -131,7 +138,7 @@ describe("an update of Ceph from 18.2 to 20.2 on three nodes", () => {
     const { min_mon_release_name } = await ceph<{ min_mon_release_name: string }>("mon", "dump");
     expect([require_osd_release, min_mon_release_name]).toEqual(["tentacle", "tentacle"]);
     const { overall } = await ceph<{ overall: Record<string, number> }>("versions");
-    expect(Object.keys(overall)).toEqual([expect.stringContaining("20.2.4")]);
+    expect(Object.keys(overall)).toEqual([expect.stringContaining(newVersion)]);
     const status = await ceph<CephStatus>("status");
     console.log(
       `health after the update: ${status.health.status} ${JSON.stringify(status.health.checks)}`,

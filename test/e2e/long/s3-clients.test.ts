@@ -12,6 +12,7 @@ import { run } from "../support/run.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
+const newVersion = await testCluster.cephVersion("sid");
 const store = "my-store";
 const pool = { replicated: { size: 2 } };
 const applyFile = (path: string) =>
@@ -101,20 +102,26 @@ describe("restic and rclone with a claimed bucket", () => {
     expect(await storeMessage()).not.toContain("uploads");
   }, 600_000);
 
-  test("Ceph 20.2.4 refuses restic's uploads, as the store's status says; restic still restores, and rclone works", async () => {
-    await setImage(await testCluster.cephImage("sid"));
-    await waitForVersion("20.2.4", 600);
-    const isUpdated = async () =>
-      expect(Object.keys((await ceph<{ rgw: object }>("versions")).rgw)).toEqual([
-        expect.stringContaining("20.2.4"),
-      ]);
-    await eventually("the RGW runs the new version", isUpdated, { seconds: 300, everyMs: 5000 });
+  (newVersion === "20.2.4" ? test : test.skip)(
+    "Ceph 20.2.4 refuses restic's uploads, as the store's status says; restic still restores, and rclone works",
+    async () => {
+      await setImage(await testCluster.cephImage("sid"));
+      await waitForVersion(newVersion, 600);
+      const isUpdated = async () =>
+        expect(Object.keys((await ceph<{ rgw: object }>("versions")).rgw)).toEqual([
+          expect.stringContaining(newVersion),
+        ]);
+      await eventually("the RGW runs the new version", isUpdated, { seconds: 300, everyMs: 5000 });
 
-    expect(await storeMessage()).toMatch(/refuse uploads .* restic .*; update to 20.2.5 or later/);
-    await withBucket(resticRestores);
-    await withBucket(rcloneRoundTrip("after"));
-    expect(
-      await withBucket("{ timeout 20 restic --repo $RESTIC_REPOSITORY-2 init || true; } 2>&1"),
-    ).toContain("Access Denied");
-  }, 1_200_000);
+      expect(await storeMessage()).toMatch(
+        /refuse uploads .* restic .*; update to 20.2.5 or later/,
+      );
+      await withBucket(resticRestores);
+      await withBucket(rcloneRoundTrip("after"));
+      expect(
+        await withBucket("{ timeout 20 restic --repo $RESTIC_REPOSITORY-2 init || true; } 2>&1"),
+      ).toContain("Access Denied");
+    },
+    1_200_000,
+  );
 });

@@ -9,6 +9,7 @@ import { namespace } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
+const newVersion = await testCluster.cephVersion("sid");
 const pool = { failureDomain: "host", replicated: { size: 3 } };
 const filesystem: CephFilesystem = {
   apiVersion: "ceph.rook.io/v1",
@@ -67,13 +68,13 @@ describe("an update of Ceph from 18.2 to 20.2 with a file system of two ranks", 
     );
     const began = Date.now();
     await setImage(to);
-    await waitForVersion("20.2.4", 600);
+    await waitForVersion(newVersion, 600);
     const cluster = (Date.now() - began) / 1000;
     await eventually(
       "every MDS runs the new version, and the ranks are as before",
       async () => {
         const { mds } = await ceph<{ mds: Record<string, number> }>("versions");
-        expect(Object.entries(mds)).toEqual([[expect.stringContaining("20.2.4"), 4]]);
+        expect(Object.entries(mds)).toEqual([[expect.stringContaining(newVersion), 4]]);
         expect(await ranks()).toEqual(twoFollowed);
         const { metadata, status } = await getObject<CephFilesystem>(
           namespace,

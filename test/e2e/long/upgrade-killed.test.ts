@@ -8,6 +8,7 @@ import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
+const newVersion = await testCluster.cephVersion("sid");
 const pool = "load";
 
 describe("an update of Ceph whose operator is killed again and again", () => {
@@ -27,7 +28,7 @@ describe("an update of Ceph whose operator is killed again and again", () => {
     const versions: string[] = [];
     let kills = 0;
     let isUpdated = false;
-    const update = waitForVersion("20.2.4", 600).finally(() => (isUpdated = true));
+    const update = waitForVersion(newVersion, 600).finally(() => (isUpdated = true));
     while (!isUpdated) {
       await kill();
       kills += 1;
@@ -59,7 +60,7 @@ describe("an update of Ceph whose operator is killed again and again", () => {
     expect(load.written).toBeGreaterThan(500);
     expect(load.longestWrite[0]).toBeLessThan(30);
     const { overall } = await ceph<{ overall: Record<string, number> }>("versions");
-    expect(Object.keys(overall)).toEqual([expect.stringContaining("20.2.4")]);
+    expect(Object.keys(overall)).toEqual([expect.stringContaining(newVersion)]);
     expect(await ceph<{ require_osd_release: string }>("osd", "dump")).toMatchObject({
       require_osd_release: "tentacle",
     });

@@ -12,6 +12,7 @@ import { createS3User, radosgwAdmin, startUploads, withS3 } from "../support/s3-
 import { testCluster, top } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
+const newVersion = await testCluster.cephVersion("sid");
 const store = "ceph-objectstore";
 
 /** The default store of the chart rook-ceph-cluster, with two RGWs that fit on the test's nodes. */
@@ -46,10 +47,10 @@ describe("an update of Ceph from 18.2 to 20.2 with an object store of two RGWs",
     const began = Date.now();
 
     await setImage(await testCluster.cephImage("sid"));
-    await waitForVersion("20.2.4", 600);
+    await waitForVersion(newVersion, 600);
     const areUpdated = async () => {
       const { rgw } = await ceph<{ rgw: Record<string, number> }>("versions");
-      expect(Object.entries(rgw)).toEqual([[expect.stringContaining("20.2.4"), 2]]);
+      expect(Object.entries(rgw)).toEqual([[expect.stringContaining(newVersion), 2]]);
     };
     await eventually("both RGWs run the new version", areUpdated, { seconds: 300, everyMs: 5000 });
     await whenReady(namespace, "cephobjectstore", store);

@@ -16,6 +16,7 @@ import { applyObjects, applyText, execInPod, getObject, kubectl } from "../suppo
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
+const oldVersion = await testCluster.cephVersion("trixie");
 const apiVersion = "ceph.rook.io/v1";
 const cluster = `cephcluster/${clusterName}`;
 const doNotReconcile = "ceph.rook.io/do-not-reconcile";
@@ -332,7 +333,7 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
       cause: "a Ceph older than the running one",
       plant: async () => want({ cephVersion: { image: await testCluster.cephImage("trixie") } }),
       cure: () => want(),
-      values: { version: "18.2.7" },
+      values: { version: oldVersion },
     },
     {
       cause: "a CephCluster with the label do-not-reconcile",

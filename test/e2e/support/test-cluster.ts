@@ -160,6 +160,11 @@ export const testCluster = {
     return RepoTags[0];
   },
 
+  /** The version of Ceph, such as `20.2.4`, that a suite of Debian had when its image was built. */
+  async cephVersion(suite: "sid" | "trixie"): Promise<string> {
+    return (await testCluster.cephImage(suite)).replace(/.*:v/, "");
+  },
+
   /**
    * The text of a manifest, with a Ceph image that the nodes have in the place of the recommended
    * one.

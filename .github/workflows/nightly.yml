@@ -81,8 +81,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+      # for Kubernetes 1.37, and for the CRDs of other projects that tests of the charts download
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        if: matrix.options == 'KUBERNETES=1.37'
         with:
           go-version-file: test/cluster/kube/go.mod
           cache-dependency-path: test/cluster/kube/go.sum
@@ -109,6 +109,8 @@ jobs:
           path: build/e2e-requests.jsonl
   unused-rights:
     needs: real
+    # it needs only the shards of e2e-all, so a failure of another target does not skip it
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
@@ -120,6 +122,10 @@ jobs:
         with:
           pattern: requests-*
           path: build
+      - name: check that each shard has passed, and has left its requests
+        run: |
+          shards=$(find build -name e2e-requests.jsonl | wc -l)
+          [ "$shards" = 6 ] || { echo "::error::Only $shards of the 6 shards of e2e-all have passed, so the used rights are not known"; exit 1; }
       - run: make install
       - run: cat build/requests-*/*.jsonl >build/all.jsonl && E2E_REQUESTS=build/all.jsonl npm run e2e-all -- unused-rights
   audit:
@@ -132,7 +138,11 @@ jobs:
           node-version-file: .node-version
       - run: make audit
   image:
-    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

@@ -1,5 +1,6 @@
 # For a tag such as v0.2.0: publishes the image and the charts on ghcr.io, and the package, the single programs and the SBOMs as files of a
-# GitHub release. With the secret NPM_TOKEN, it also publishes the package on npm. It signs an attestation for the image and for each file.
+# GitHub release. With the variable PUBLISH_ON_NPM, it also publishes the package on npm. It signs an attestation for the image and for each file.
+# CONTRIBUTING.md lists what a maintainer sets up once.
 #
 # The jobs that build may only read the repository. The jobs that sign or publish run no code of the repository or of its packages.
 name: release
@@ -69,8 +70,9 @@ jobs:
     needs: pack
     strategy:
       matrix:
+        # These jobs and `push` share one release of Ubuntu: if Docker loads an image from another kind of store, it may push uncompressed layers.
         include:
-          - { arch: amd64, runner: ubuntu-latest }
+          - { arch: amd64, runner: ubuntu-24.04 }
           - { arch: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
@@ -139,7 +141,7 @@ jobs:
           subject-path: files/*
   push:
     needs: attest-files
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 40
     permissions:
       attestations: write
@@ -205,12 +207,30 @@ jobs:
           image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}@$DIGEST
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag \
             --notes "The changes are in CHANGELOG.md. The image is $image." files/*
+  # A package that an organization pushes for the first time is private, and the push does not say so.
+  pull:
+    needs: publish
+    if: ${{ !github.event.repository.private }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - name: read the image and the charts without a login
+        run: |
+          name=ghcr.io/${GITHUB_REPOSITORY,,}
+          version=${GITHUB_REF_NAME#v}
+          status=0
+          hidden() { echo "::error::Users cannot pull $1. Make this package public in its settings on GitHub, and run this job again."; status=1; }
+          docker buildx imagetools inspect "$name:$version" || hidden "$name"
+          for chart in rook-ceph rook-ceph-cluster; do
+            helm pull "oci://$name/charts/$chart" --version "$version" || hidden "$name/charts/$chart"
+          done
+          exit "$status"
   npm:
     needs: publish
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
-      # for npm's own provenance
+      # for npm's trusted publishing and its provenance
       id-token: write
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
@@ -223,6 +243,12 @@ jobs:
           registry-url: https://registry.npmjs.org
       - name: publish the package on npm
         env:
+          PUBLISH_ON_NPM: ${{ vars.PUBLISH_ON_NPM }}
+          # npm tries trusted publishing first, and a token only after that
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
-          [ -z "$NODE_AUTH_TOKEN" ] || npm publish "./files/jackdaw-${GITHUB_REF_NAME#v}.tgz" --ignore-scripts --provenance --access public
+          if [ "$PUBLISH_ON_NPM" != true ] && [ -z "$NODE_AUTH_TOKEN" ]; then
+            echo "::warning::The package was not published on npm, because the variable PUBLISH_ON_NPM is not true. CONTRIBUTING.md has the steps."
+            exit 0
+          fi
+          npm publish "./files/jackdaw-${GITHUB_REF_NAME#v}.tgz" --ignore-scripts --provenance --access public

@@ -1814,6 +1814,11 @@ spec:
                       description: Metrics port of the mgrs. Defaults to 9283.
                       minimum: 0
                       maximum: 65535
+                    scrapeTimeoutSeconds:
+                      type: integer
+                      description: Seconds that Prometheus waits for the metrics of a mgr or an exporter. At most `interval`, or 10 without one.
+                      format: int64
+                      minimum: 1
                 healthCheck:
                   type: object
                   description: Health checks of the cluster and its daemons.
@@ -1918,6 +1923,8 @@ spec:
                                       - type: integer
                                       - type: string
                                     x-kubernetes-int-or-string: true
+                                  protocol:
+                                    type: string
                                   scheme:
                                     type: string
                                   httpHeaders:
@@ -1949,6 +1956,8 @@ spec:
                                 required:
                                   - port
                                 properties:
+                                  mode:
+                                    type: string
                                   port:
                                     type: integer
                                     format: int32
@@ -2024,6 +2033,8 @@ spec:
                                       - type: integer
                                       - type: string
                                     x-kubernetes-int-or-string: true
+                                  protocol:
+                                    type: string
                                   scheme:
                                     type: string
                                   httpHeaders:
@@ -2055,6 +2066,8 @@ spec:
                                 required:
                                   - port
                                 properties:
+                                  mode:
+                                    type: string
                                   port:
                                     type: integer
                                     format: int32
@@ -4843,6 +4856,8 @@ spec:
                                     - type: integer
                                     - type: string
                                   x-kubernetes-int-or-string: true
+                                protocol:
+                                  type: string
                                 scheme:
                                   type: string
                                 httpHeaders:
@@ -4874,6 +4889,8 @@ spec:
                               required:
                                 - port
                               properties:
+                                mode:
+                                  type: string
                                 port:
                                   type: integer
                                   format: int32
@@ -4930,6 +4947,8 @@ spec:
                                     - type: integer
                                     - type: string
                                   x-kubernetes-int-or-string: true
+                                protocol:
+                                  type: string
                                 scheme:
                                   type: string
                                 httpHeaders:
@@ -4961,6 +4980,8 @@ spec:
                               required:
                                 - port
                               properties:
+                                mode:
+                                  type: string
                                 port:
                                   type: integer
                                   format: int32
@@ -6415,6 +6436,13 @@ spec:
                           nullable: true
                           additionalProperties:
                             type: string
+                        trafficDistribution:
+                          type: string
+                          description: Lead clients to an RGW in their zone or on their node. PreferClose requires Kubernetes 1.31, and the others 1.34.
+                          enum:
+                            - PreferClose
+                            - PreferSameZone
+                            - PreferSameNode
                     dashboardEnabled:
                       type: boolean
                       description: Let Ceph's dashboard manage this store. Defaults to true.
@@ -6685,6 +6713,8 @@ spec:
                                     - type: integer
                                     - type: string
                                   x-kubernetes-int-or-string: true
+                                protocol:
+                                  type: string
                                 scheme:
                                   type: string
                                 httpHeaders:
@@ -6716,6 +6746,8 @@ spec:
                               required:
                                 - port
                               properties:
+                                mode:
+                                  type: string
                                 port:
                                   type: integer
                                   format: int32
@@ -6772,6 +6804,8 @@ spec:
                                     - type: integer
                                     - type: string
                                   x-kubernetes-int-or-string: true
+                                protocol:
+                                  type: string
                                 scheme:
                                   type: string
                                 httpHeaders:
@@ -6803,6 +6837,8 @@ spec:
                               required:
                                 - port
                               properties:
+                                mode:
+                                  type: string
                                 port:
                                   type: integer
                                   format: int32
@@ -8246,6 +8282,8 @@ spec:
                                     - type: integer
                                     - type: string
                                   x-kubernetes-int-or-string: true
+                                protocol:
+                                  type: string
                                 scheme:
                                   type: string
                                 httpHeaders:
@@ -8277,6 +8315,8 @@ spec:
                               required:
                                 - port
                               properties:
+                                mode:
+                                  type: string
                                 port:
                                   type: integer
                                   format: int32
@@ -10397,6 +10437,9 @@ spec:
                 hostNetwork:
                   type: boolean
                   description: Run the gateways on the host network. Defaults to the CephCluster's network.
+                interruptMode:
+                  type: boolean
+                  description: "Let SPDK wait for interrupts. No effect: the gateways poll, unless their configuration says otherwise."
                 ports:
                   type: object
                   description: Ports of the gateways and their Services.
@@ -10475,6 +10518,8 @@ spec:
                                 - type: integer
                                 - type: string
                               x-kubernetes-int-or-string: true
+                            protocol:
+                              type: string
                             scheme:
                               type: string
                             httpHeaders:
@@ -10506,6 +10551,8 @@ spec:
                           required:
                             - port
                           properties:
+                            mode:
+                              type: string
                             port:
                               type: integer
                               format: int32
@@ -11724,40 +11771,9 @@ spec:
                   minLength: 1
                 events:
                   type: array
-                  description: The events to send. Defaults to each creation and removal.
+                  description: The events to send, such as `s3:ObjectCreated:*`; RGW refuses one that it does not know. Defaults to each creation and removal.
                   items:
                     type: string
-                    enum:
-                      - s3:ObjectCreated:*
-                      - s3:ObjectCreated:Put
-                      - s3:ObjectCreated:Post
-                      - s3:ObjectCreated:Copy
-                      - s3:ObjectCreated:CompleteMultipartUpload
-                      - s3:ObjectRemoved:*
-                      - s3:ObjectRemoved:Delete
-                      - s3:ObjectRemoved:DeleteMarkerCreated
-                      - s3:ObjectLifecycle:Expiration:Current
-                      - s3:ObjectLifecycle:Expiration:NonCurrent
-                      - s3:ObjectLifecycle:Expiration:DeleteMarker
-                      - s3:ObjectLifecycle:Expiration:AbortMultipartUpload
-                      - s3:ObjectLifecycle:Transition:Current
-                      - s3:ObjectLifecycle:Transition:NonCurrent
-                      - s3:LifecycleExpiration:*
-                      - s3:LifecycleExpiration:Delete
-                      - s3:LifecycleExpiration:DeleteMarkerCreated
-                      - s3:LifecycleTransition
-                      - s3:ObjectSynced:*
-                      - s3:ObjectSynced:Create
-                      - s3:ObjectSynced:Delete
-                      - s3:ObjectSynced:DeletionMarkerCreated
-                      - s3:Replication:*
-                      - s3:Replication:Create
-                      - s3:Replication:Delete
-                      - s3:Replication:DeletionMarkerCreated
-                      - s3:ObjectRestore:*
-                      - s3:ObjectRestore:Post
-                      - s3:ObjectRestore:Completed
-                      - s3:ObjectRestore:Delete
                 filter:
                   type: object
                   description: Send only events of objects that match all of these.

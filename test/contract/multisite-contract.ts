@@ -133,7 +133,12 @@ export function notificationContract(major: number, subject: () => ObjectSubject
   };
   const notification = (
     topicArn: string,
-    events = ["s3:ObjectCreated:Put", "s3:ObjectLifecycle:Expiration:AbortMultipartUpload"],
+    events = [
+      "s3:ObjectCreated:Put",
+      "s3:ObjectLifecycle:Expiration:AbortMultipartUpload",
+      "s3:ObjectLifecycle:Expiration:*",
+      "s3:ObjectLifecycle:Transition:Noncurrent",
+    ],
   ) => ({
     id: "uploads",
     topicArn,

@@ -117,6 +117,7 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
         externalMgrEndpoints: [{ ip: "192.0.2.1" }],
         externalMgrPrometheusPort: 9285,
         port: 9284,
+        scrapeTimeoutSeconds: 5,
       },
       healthCheck: {
         daemonHealth: {
@@ -306,7 +307,7 @@ export const resetSamples: readonly ResetSample[] = [
         sslCertificateRef: "sample",
         caBundleRef: "sample",
         instances: 2,
-        service: { annotations: team, labels: team },
+        service: { annotations: team, labels: team, trafficDistribution: "PreferSameZone" },
         dashboardEnabled: false,
         disableMultisiteSyncTraffic: true,
         rgwCommandFlags: { rgw_max_chunk_size: "8M" },

@@ -24,9 +24,17 @@ beforeAll(async () => {
   today = new Set(await offersOf("."));
 }, 120_000);
 
+/** Whether the offer is a choice of a field that now has no list of choices, and takes any text. */
+function isAmongAllTexts(offer: string): boolean {
+  const [, field] = /^(field \S+ \S+) "/.exec(offer) ?? [];
+  return today.has(`${field} string`) && ![...today].some((each) => each.startsWith(`${field} "`));
+}
+
 test.each(releases)("everything that release $commit offered is still offered", ({ commit }) => {
   expect(
-    offeredBy(commit).filter((offer) => !today.has(offer) && gone[offer] === undefined),
+    offeredBy(commit).filter(
+      (offer) => !today.has(offer) && !isAmongAllTexts(offer) && gone[offer] === undefined,
+    ),
   ).toEqual([]);
 });
 

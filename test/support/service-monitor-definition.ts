@@ -28,6 +28,7 @@ export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
             pattern:
               "^(0|(([0-9]+)y)?(([0-9]+)w)?(([0-9]+)d)?(([0-9]+)h)?(([0-9]+)m)?(([0-9]+)s)?(([0-9]+)ms)?)$",
           },
+          scrapeTimeout: { type: "string" },
           honorLabels: { type: "boolean" },
           relabelings: {
             type: "array",

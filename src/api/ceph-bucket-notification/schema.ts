@@ -3,18 +3,6 @@ import type { CrdDefinition } from "../crd/crd.ts";
 import { childStatusFields } from "../shared/conditions-schema.ts";
 import { acts } from "../shared/fields.ts";
 
-const events: readonly string[] = Object.entries({
-  "ObjectCreated:": ["*", "Put", "Post", "Copy", "CompleteMultipartUpload"],
-  "ObjectRemoved:": ["*", "Delete", "DeleteMarkerCreated"],
-  "ObjectLifecycle:Expiration:": ["Current", "NonCurrent", "DeleteMarker", "AbortMultipartUpload"],
-  "ObjectLifecycle:Transition:": ["Current", "NonCurrent"],
-  "LifecycleExpiration:": ["*", "Delete", "DeleteMarkerCreated"],
-  LifecycleTransition: [""],
-  "ObjectSynced:": ["*", "Create", "Delete", "DeletionMarkerCreated"],
-  "Replication:": ["*", "Create", "Delete", "DeletionMarkerCreated"],
-  "ObjectRestore:": ["*", "Post", "Completed", "Delete"],
-}).flatMap(([family, members]) => members.map((member) => `s3:${family}${member}`));
-
 const filters = <Name extends z.ZodType>(name: Name, description: string) =>
   z
     .array(z.object({ name, value: z.string().describe("The value to match.") }))
@@ -30,8 +18,10 @@ export const notificationSpec = z
       .describe("Name of the CephBucketTopic in the same namespace.")
       .meta(acts("fixed")),
     events: z
-      .array(z.enum(events))
-      .describe("The events to send. Defaults to each creation and removal.")
+      .array(z.string())
+      .describe(
+        "The events to send, such as `s3:ObjectCreated:*`; RGW refuses one that it does not know. Defaults to each creation and removal.",
+      )
       .optional()
       .meta(acts("reset")),
     filter: z

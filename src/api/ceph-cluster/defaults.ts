@@ -76,6 +76,8 @@ export interface NormalizedClusterSpec {
     /** The port on which the mgrs listen. */
     mgrPort: number;
     interval: string | undefined;
+    /** Undefined for Prometheus' default. */
+    scrapeTimeoutSeconds: number | undefined;
     exporter: {
       hostNetwork: boolean;
       /** Exporters leave out performance counters with a lower priority. */
@@ -306,12 +308,16 @@ function logCollectorOf({
   };
 }
 
+/** Seconds between two scrapes of Prometheus, if the spec has no `monitoring.interval`. */
+export const usualScrapeSeconds = 10;
+
 function monitoringOf(
   {
     enabled,
     metricsDisabled,
     port,
     interval,
+    scrapeTimeoutSeconds,
     exporter,
   }: NonNullable<CephClusterSpec["monitoring"]>,
   { hostNetwork }: NormalizedNetwork,
@@ -322,6 +328,7 @@ function monitoringOf(
     metricsDisabled: metricsDisabled ?? false,
     ...mgrPorts(port, 9283, dashboard?.port),
     interval: secondsOf(interval),
+    scrapeTimeoutSeconds,
     exporter: {
       hostNetwork: exporter?.hostNetwork ?? hostNetwork,
       prioLimit: exporter?.perfCountersPrioLimit ?? 5,

@@ -193,6 +193,12 @@ describe("problems that the schema cannot catch", () => {
       "it must be a duration",
     ],
     [
+      "a timeout of scrapes above their interval",
+      { monitoring: { scrapeTimeoutSeconds: 11 } },
+      "monitoring.scrapeTimeoutSeconds",
+      "the 10 s between two scrapes",
+    ],
+    [
       "a bad time of a check",
       { healthCheck: { daemonHealth: { mon: { timeout: "soon" } } } },
       "healthCheck.daemonHealth.mon.timeout",

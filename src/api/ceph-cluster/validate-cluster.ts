@@ -10,7 +10,7 @@ import { type CephClusterSpec, isExternal } from "./ceph-cluster.ts";
 import { type ClusterProblem, type ProblemScope, type ResourcesKey } from "./cluster-problem.ts";
 import { clusterSizeProblems, filterSizeProblems, regexSizeProblems } from "./cluster-sizes.ts";
 import type { Device } from "./defaults.ts";
-import { type NormalizedClusterSpec, withDefaults } from "./defaults.ts";
+import { type NormalizedClusterSpec, usualScrapeSeconds, withDefaults } from "./defaults.ts";
 import { deviceSetProblems } from "./device-sets.ts";
 import { layoutOf, sizeProblems, weightingProblems } from "./osd-settings.ts";
 import { stretchProblems } from "./stretch.ts";
@@ -34,6 +34,7 @@ export function validateCluster(spec: CephClusterSpec): ClusterProblem[] {
   const problems: ClusterProblem[] = [];
   const within: Within = (scope) => (field, value, message, size) =>
     problems.push({ field, value, message, scope, ...(size && { size }) });
+  checkScrapeTimeout(normal, within({ type: "nearDefault" }));
   if (isExternal({ spec })) {
     checkTimes(spec, within);
     checkExternalMgrs(spec, within({ type: "default" }));
@@ -95,6 +96,17 @@ function checkExternalMgrs({ monitoring }: CephClusterSpec, add: Add): void {
         ip,
         "it must be an IP address without a port, such as 192.0.2.1",
       );
+}
+
+/** The Prometheus Operator ignores a ServiceMonitor whose timeout is longer than its interval. */
+function checkScrapeTimeout({ monitoring }: NormalizedClusterSpec, add: Add): void {
+  const { scrapeTimeoutSeconds = 0, interval = usualScrapeSeconds } = monitoring;
+  if (scrapeTimeoutSeconds > Number(interval))
+    add(
+      "monitoring.scrapeTimeoutSeconds",
+      scrapeTimeoutSeconds,
+      `it must not be longer than the ${interval} s between two scrapes; lower it, or raise monitoring.interval`,
+    );
 }
 
 /** The settings of the operator's own checks and waits. */

@@ -54,6 +54,9 @@ export const nvmeofSpec = z
     hostNetwork: flag(
       "Run the gateways on the host network. Defaults to the CephCluster's network.",
     ).meta(acts("reset")),
+    interruptMode: flag(
+      "Let SPDK wait for interrupts. No effect: the gateways poll, unless their configuration says otherwise.",
+    ),
     ports: z
       .object({
         ioPort: portField("Port for the data of NVMe hosts. Defaults to 4420."),

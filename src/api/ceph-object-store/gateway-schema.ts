@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Volume } from "../../kube/index.ts";
 import { placement, resources, secretKey } from "../shared/common.ts";
-import { acts, flag, text, textMap, whole } from "../shared/fields.ts";
+import { acts, flag, oneOf, text, textMap, whole } from "../shared/fields.ts";
 import { anySchema } from "../shared/kubernetes-schemas.ts";
 
 const volumeMount = z.object({
@@ -45,6 +45,10 @@ export const gateway = z
       .object({
         annotations: textMap("Annotations of the Service."),
         labels: textMap("Labels of the Service."),
+        trafficDistribution: oneOf(
+          ["PreferClose", "PreferSameZone", "PreferSameNode"],
+          "Lead clients to an RGW in their zone or on their node. PreferClose requires Kubernetes 1.31, and the others 1.34.",
+        ),
       })
       .describe("The Service in front of the RGWs.")
       .nullable()

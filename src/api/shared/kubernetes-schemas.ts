@@ -52,13 +52,14 @@ export const probeSchema: Readonly<Structural> = object({
       host: string,
       path: string,
       port: intOrString,
+      protocol: string,
       scheme: string,
       httpHeaders: list(object({ name: string, value: string }, ["name", "value"])),
     },
     ["port"],
   ),
   tcpSocket: object({ host: string, port: intOrString }, ["port"]),
-  grpc: object({ port: int32, service: string }, ["port"]),
+  grpc: object({ mode: string, port: int32, service: string }, ["port"]),
 });
 
 export const tolerationSchema: Readonly<Structural> = object({

@@ -70,8 +70,8 @@ export function parseNotifications(xml: string): RgwNotification[] {
 }
 
 /**
- * Whether RGW would show `wanted` as `shown`. It sorts filters, drops empty ones of keys, and
- * cannot name one event that it accepts.
+ * Whether RGW would show `wanted` as `shown`. It sorts filters, drops empty ones of keys,
+ * cannot name one event that it accepts, and has two spellings of `NonCurrent`.
  */
 export function isSameNotification(shown: RgwNotification, wanted: RgwNotification): boolean {
   const pairs = (rules: Rules) =>
@@ -88,6 +88,7 @@ export function isSameNotification(shown: RgwNotification, wanted: RgwNotificati
       [id, topicArn],
       events
         .map((event) => (event.endsWith(":AbortMultipartUpload") ? "s3:UnknownEvent" : event))
+        .map((event) => event.replace(":Noncurrent", ":NonCurrent"))
         .sort(),
       [keyFilters.filter(({ value }) => value !== ""), metadataFilters, tagFilters].map(pairs),
     ]);

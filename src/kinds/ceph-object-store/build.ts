@@ -362,6 +362,7 @@ export function rgwService(
     spec: {
       selector: { ...daemonSelector(rgwType, context.namespace, id), ...replacement?.successors },
       ports: [...portOf("http", port, http), ...portOf("https", securePort, https)],
+      ...(service?.trafficDistribution && { trafficDistribution: service.trafficDistribution }),
     },
   };
 }

@@ -340,6 +340,15 @@ describe("the pools of a CephObjectStore", () => {
 });
 
 describe("the settings of a CephObjectStore", () => {
+  test("for the distribution of traffic reach its Service", async () => {
+    const { world, change } = await scene();
+
+    await change({ gateway: { service: { trafficDistribution: "PreferSameZone" } } });
+
+    const service = await world.kube.get(Service, { namespace, name: "rook-ceph-rgw-it" });
+    expect(service?.spec?.trafficDistribution).toBe("PreferSameZone");
+  });
+
   test("for HTTPS reach neither Pods nor Service before the Secret is whole, and a new certificate restarts the RGWs", async () => {
     const { world, ready, change, template, setSecret } = await scene();
     const ports = async () =>

@@ -100,11 +100,40 @@ function ownTopic(call: GatewayCall, name: string): SimTopic | undefined {
   return topic;
 }
 
+const named = (families: Readonly<Record<string, readonly string[]>>): readonly string[] =>
+  Object.entries(families).flatMap(([family, members]) =>
+    members.map((member) => `s3:${family}${member}`),
+  );
+
+const eventsOfAll: readonly string[] = named({
+  "ObjectCreated:": ["*", "Put", "Post", "Copy", "CompleteMultipartUpload"],
+  "ObjectRemoved:": ["*", "Delete", "DeleteMarkerCreated"],
+  "ObjectLifecycle:": ["*", "Transition:*", "Transition:Current", "Transition:Noncurrent"],
+  "ObjectLifecycle:Expiration:": [
+    "*",
+    "Current",
+    "Noncurrent",
+    "DeleteMarker",
+    "AbortMultipartUpload",
+  ],
+  "ObjectSynced:": ["*", "Create", "Delete", "DeletionMarkerCreated"],
+});
+
+const eventsSince19: readonly string[] = named({
+  "ObjectLifecycle:": ["Expiration:NonCurrent", "Transition:NonCurrent"],
+  Lifecycle: ["Expiration:*", "Expiration:Delete", "Expiration:DeleteMarkerCreated", "Transition"],
+  "Replication:": ["*", "Create", "Delete", "DeletionMarkerCreated"],
+});
+
+/** The name by which RGW shows an event that it has accepted. */
+function shownEvent(call: GatewayCall, event: string): string {
+  if (event.endsWith(":AbortMultipartUpload")) return "s3:UnknownEvent";
+  return isAtLeast(call, 19) ? event.replace("Noncurrent", "NonCurrent") : event;
+}
+
 function addNotification(call: GatewayCall, given: RgwNotification): void {
-  const unknown = isAtLeast(call, 19)
-    ? /^s3:ObjectRestore/
-    : /^s3:(ObjectRestore|Lifecycle|Replication)|NonCurrent$/;
-  if (given.events.some((event) => unknown.test(event)))
+  const known = isAtLeast(call, 19) ? [...eventsOfAll, ...eventsSince19] : eventsOfAll;
+  if (!given.events.every((event) => known.includes(event)))
     throw refusal(call, 400, "InvalidArgument");
   const topic = call.data.topics.get(nameIn(given.topicArn));
   if (topic === undefined) throw refusal(call, 404, "NoSuchKey");
@@ -114,9 +143,7 @@ function addNotification(call: GatewayCall, given: RgwNotification): void {
   const added = {
     ...given,
     topicArn: topic.arn,
-    events: given.events.map((event) =>
-      event.endsWith(":AbortMultipartUpload") ? "s3:UnknownEvent" : event,
-    ),
+    events: given.events.map((event) => shownEvent(call, event)),
     keyFilters: sorted(given.keyFilters.filter(({ value }) => value !== "")),
     metadataFilters: sorted(given.metadataFilters),
   };

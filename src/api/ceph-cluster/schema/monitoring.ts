@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { objectReference } from "../../shared/common.ts";
-import { acts, flag, keepsUnknown, obsolete, port, text } from "../../shared/fields.ts";
+import { acts, flag, keepsUnknown, obsolete, port, text, whole } from "../../shared/fields.ts";
 
 /** Metrics for Prometheus. */
 export const monitoringFields = {
@@ -68,6 +68,10 @@ export const monitoringFields = {
         .optional()
         .meta({ reportedAsOne: true }),
       port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),
+      scrapeTimeoutSeconds: whole(
+        "Seconds that Prometheus waits for the metrics of a mgr or an exporter. At most `interval`, or 10 without one.",
+        { minimum: 1, format: "int64" },
+      ).meta(acts("reset")),
     })
     .describe("Metrics for Prometheus.")
     .nullable()

@@ -1,7 +1,10 @@
 import { describe, expect, test } from "@jest/globals";
 import { lockFor } from "../../../../test/support/object-lock.ts";
-import { objectOf } from "../../../../test/support/store-objects.ts";
+import { objectOf, storeSpec } from "../../../../test/support/store-objects.ts";
+import { CephBucketNotification } from "../../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephNVMeOFGateway } from "../../../api/ceph-nvmeof-gateway/ceph-nvmeof-gateway.ts";
+import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
 import { ObjectBucketClaim } from "../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { loadResources } from "../../shared/compatibility/newer-rook.ts";
 import { checkFiles } from "./check-files.ts";
@@ -52,4 +55,47 @@ test.each([
 
   expect(printed).toContain("Invalid value: must be of type");
   expect(printed).not.toContain("4711");
+});
+
+describe("the fields of Rook's patch releases", () => {
+  const cluster = (spec: object) =>
+    objectOf(CephCluster, "rook-ceph", {
+      cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" },
+      dataDirHostPath: "/var/lib/rook",
+      ...spec,
+    });
+  const probe = { httpGet: { port: 80, protocol: "HTTP2" }, grpc: { port: 81, mode: "TLS" } };
+
+  test.each([
+    cluster({ monitoring: { enabled: true, interval: "60s", scrapeTimeoutSeconds: 30 } }),
+    cluster({ healthCheck: { livenessProbe: { mon: { probe } } } }),
+    objectOf(CephObjectStore, "store", {
+      ...storeSpec(3),
+      gateway: { port: 80, service: { trafficDistribution: "PreferSameZone" } },
+    }),
+    objectOf(CephBucketNotification, "expired", {
+      topic: "events",
+      events: ["s3:ObjectLifecycle:Expiration:*"],
+    }),
+  ])("pass in a $kind", async (object) => {
+    expect(await findingsOf(object, "jackdaw")).toEqual([]);
+    expect(await findingsOf(object, "rook")).toEqual([]);
+  });
+
+  test("include interruptMode, which has an effect only under Rook", async () => {
+    const gateways = objectOf(CephNVMeOFGateway, "gateways", {
+      group: "one",
+      instances: 1,
+      interruptMode: true,
+    });
+
+    expect(await findingsOf(gateways, "jackdaw")).toMatchObject([{ code: "NoEffect" }]);
+    expect(await findingsOf(gateways, "rook")).toEqual([]);
+  });
+
+  test("are known up to the release that a warning names", async () => {
+    expect(await findingsOf(cluster({ ofNextRelease: true }), "rook")).toMatchObject([
+      { severity: "warning", message: expect.stringContaining("Rook 1.21.2 does not have it") },
+    ]);
+  });
 });

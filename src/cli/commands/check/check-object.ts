@@ -26,7 +26,7 @@ import type { ManagedObject } from "../../../reconcile/kind-definition.ts";
 import { problemsOf } from "../../../reconcile/limits.ts";
 import { sayProblems } from "../../../reconcile/status/say-problems.ts";
 import { fieldsOf, inspectCustom, type SimResource } from "../../../simkube/index.ts";
-import { knownMinor } from "../../shared/compatibility/newer-rook.ts";
+import { knownRook } from "../../shared/compatibility/newer-rook.ts";
 import { claimFindingsUnderRook } from "./claims-under-rook.ts";
 import { type HazardContext, hazardFindings } from "./file-hazards.ts";
 import { type FieldFinding, type Operator, warning } from "./finding.ts";
@@ -106,7 +106,7 @@ export async function checkObject(
   return [...found, ...ofCeph, ...kept];
 }
 
-const notInRook = `Rook 1.${knownMinor} does not have it; unless your version does, check its spelling and its indentation`;
+const notInRook = `Rook ${knownRook} does not have it; unless your version does, check its spelling and its indentation`;
 
 async function checkFields(
   resource: SimResource,

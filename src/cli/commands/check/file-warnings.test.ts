@@ -307,6 +307,7 @@ describe("the version of Rook's chart", () => {
     ["v1.19.7", "{}", ["CephVersionFaulty"]],
     ["1.20.2", module, ["CephVersionFaulty", "RookModuleCrashes"]],
     ["v1.20.6", "{}", ["UploadsRefused"]],
+    ["1.21.1", "{}", ["UploadsRefused"]],
     ["v1.18.7", tentacle, ["UnsupportedCeph"]],
     ["v1.18.7", tentacle.replace("image", "allowUnsupported: true, image"), []],
     ["v1.18.8", tentacle, []],

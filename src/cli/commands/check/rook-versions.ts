@@ -7,7 +7,7 @@ type Row = readonly [
   first: number,
   last: number,
   defaultTag: string,
-  supportedCeph: readonly number[],
+  supportedCeph?: readonly number[],
 ];
 
 /** From the chart's values.yaml and the operator's version.go at each of Rook's tags. */
@@ -26,6 +26,9 @@ const rows: readonly Row[] = [
   [20, 0, 1, "v20.2.1", [19, 20]],
   [20, 2, 4, "v20.2.2", [19, 20]],
   [20, 5, 6, "v20.2.4", [19, 20]],
+  // From users' reports. They do not say whether a release after 1.21.0 supports Ceph 21.
+  [21, 0, 0, "v20.2.4", [19, 20]],
+  [21, 1, 3, "v20.2.4"],
 ];
 
 /** The 20 of a chart 1.20.3 or 1.20.x; undefined if the files do not tell. */
@@ -51,7 +54,7 @@ export function defaultTagOf(release: Release): string {
   return mayBeReplaced ? unknownTag : tag;
 }
 
-/** The major versions of Ceph that this Rook supports; undefined for an unknown Rook. */
+/** The major versions of Ceph that this Rook supports; undefined if they are not known. */
 export function supportedCephOf(release: Release): readonly number[] | undefined {
   const [, , , , majors] = rowOf(release) ?? [];
   return majors;

@@ -5,7 +5,10 @@ import { sayObjects } from "../../../text.ts";
 import { ownCrds } from "./own-crds.ts";
 
 /** The minor version of the newest Rook whose fields and objects the operator knows. */
-export const knownMinor = 21;
+const knownMinor = 21;
+
+/** The newest release of Rook whose fields the operator knows. Patch releases add fields, too. */
+export const knownRook = `1.${knownMinor}.2`;
 
 /**
  * The warning about a version of Rook, such as `v1.22.0`, that is newer than the known one;

@@ -370,3 +370,13 @@ test("an event names each default that the operator removes", async () => {
     { message: expect.stringMatching(/mon_client_ping_timeout = 12 .* cephConfig\.osd$/) },
   ]);
 });
+
+test("without encryption, the mons' modes that Rook stored for it are removed", async () => {
+  const world = await clusterWith({});
+  for (const side of ["cluster", "service", "client"])
+    await configSet(world.ceph.admin(), "global", `ms_mon_${side}_mode`, "secure");
+
+  await world.reconcile(key);
+
+  expect(await options(world, /^ms_mon_/)).toEqual([]);
+});

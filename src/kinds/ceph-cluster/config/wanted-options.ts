@@ -130,9 +130,12 @@ function connectionOptions({
 
 const modes = ["ms_cluster_mode", "ms_service_mode", "ms_client_mode"] as const;
 
-/** All values that `connectionOptions` sets. */
+/** Rook stores these, too. The operator gives them to daemons only as flags. */
+const monModes = ["ms_mon_cluster_mode", "ms_mon_service_mode", "ms_mon_client_mode"] as const;
+
+/** All values that `connectionOptions` or Rook sets. */
 const ofConnections: ReadonlySet<string> = new Set([
-  ...modes.map((name) => `${name}=secure`),
+  ...[...modes, ...monModes].map((name) => `${name}=secure`),
   "ms_osd_compress_mode=force",
   "rbd_default_map_options=ms_mode=secure",
   "rbd_default_map_options=ms_mode=prefer-crc",

@@ -1,3 +1,4 @@
+import { usualScrapeSeconds } from "../../../api/ceph-cluster/defaults.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { defineKind, type KubeObject } from "../../../kube/index.ts";
@@ -16,6 +17,7 @@ export interface ServiceMonitor extends KubeObject {
       readonly port: string;
       readonly path: string;
       readonly interval: string;
+      readonly scrapeTimeout?: string;
       readonly honorLabels: boolean;
       readonly relabelings: readonly {
         readonly targetLabel: string;
@@ -46,6 +48,7 @@ export function serviceMonitor(
   { app, portName, monitorLabels }: MetricsSource,
 ): ServiceMonitor {
   const { namespace, spec } = context;
+  const { interval, scrapeTimeoutSeconds } = spec.monitoring;
   const manager = monitorLabels[managedBy];
   const { annotations } = userMetadata(context, "monitoring");
   return {
@@ -63,9 +66,10 @@ export function serviceMonitor(
           port: portName,
           path: "/metrics",
           interval:
-            spec.monitoring.interval === undefined
-              ? "10s"
-              : `${Math.round(Number(spec.monitoring.interval) * 1000)}ms`,
+            interval === undefined
+              ? `${usualScrapeSeconds}s`
+              : `${Math.round(Number(interval) * 1000)}ms`,
+          ...(scrapeTimeoutSeconds !== undefined && { scrapeTimeout: `${scrapeTimeoutSeconds}s` }),
           honorLabels: true,
           relabelings: [
             { targetLabel: "cluster", replacement: namespace },

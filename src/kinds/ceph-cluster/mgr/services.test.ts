@@ -26,7 +26,7 @@ async function clusterWith(
 
 describe("the ServiceMonitor of the mgrs", () => {
   test("exists while monitoring is enabled, with the labels of the spec", async () => {
-    const world = await clusterWith({ enabled: true, interval: "30s" });
+    const world = await clusterWith({ enabled: true, interval: "30s", scrapeTimeoutSeconds: 25 });
     expect(await world.kube.get(ServiceMonitor, mgr)).toMatchObject({
       metadata: { labels: { team: "rook", release: "prometheus" } },
       spec: {
@@ -34,6 +34,7 @@ describe("the ServiceMonitor of the mgrs", () => {
           {
             port: "http-metrics",
             interval: "30000ms",
+            scrapeTimeout: "25s",
             relabelings: [{ targetLabel: "cluster", replacement: "rook-ceph" }],
           },
         ],

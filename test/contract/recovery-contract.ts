@@ -124,6 +124,8 @@ async function checkMoreCopies(subject: RecoverySubject): Promise<void> {
   const changedIn = Number((await pool())?.last_change);
   const before = (await osdMapAt(ceph, changedIn - 1))?.pools.find(isThings);
   expect(before).toMatchObject({ size: 1, min_size: 1 });
+  expect(Number(before?.last_change)).toBeLessThan(changedIn);
+  expect((await osdMapAt(ceph, changedIn))?.pools.find(isThings)?.last_change).toBe(`${changedIn}`);
   expect((await pgs()).filter((pg) => pg.lastEpochClean >= changedIn)).toEqual([]);
 
   await configSet(ceph, "global", "osd_pool_default_min_size", "3");

@@ -17,6 +17,7 @@ import { secondWriters, watchFences } from "../fence-invariants.ts";
 import { isReady, liveDaemons } from "../live-daemons.ts";
 import { poolsThatNeed } from "../pgs-that-need.ts";
 import { hour, type Life, minute, type Watcher } from "./months-life.ts";
+import { isUnderPressure } from "./months-neighbours.ts";
 import { namespace } from "./months-site.ts";
 
 /** Kubernetes needs 40 s to miss a node. Until it has, no budget can follow. */
@@ -115,7 +116,10 @@ const hasJustFailed = (life: Life) => life.now - life.failedAt < noticedAfterMs;
 const domainOf = ({ site }: Life, { location }: SimOsd) =>
   location.find(([type]) => type === (site.on === "disks" ? "host" : "zone"))?.[1];
 const isInService = (node: Node) =>
-  hasPower(node) && node.spec?.unschedulable !== true && !isOutOfService(node);
+  hasPower(node) &&
+  node.spec?.unschedulable !== true &&
+  !isOutOfService(node) &&
+  !isUnderPressure(node);
 
 /** A portable OSD may have left a Pod behind on a lost node. */
 function runsOsd({ ceph }: Life, pod: Pod): boolean {

@@ -11,6 +11,7 @@ import { isReady } from "../live-daemons.ts";
 import { poolsThatNeed } from "../pgs-that-need.ts";
 import type { Life } from "./months-life.ts";
 import { lacksOf } from "./months-needs.ts";
+import { isUnderPressure } from "./months-neighbours.ts";
 import { namespace } from "./months-site.ts";
 
 const pgStatesOf = ({ ceph }: Life) => pgStates(ceph).map(({ state_name }) => state_name);
@@ -110,7 +111,9 @@ export function stageOf(life: Life): string {
     ceph.mgrs.map(({ name }) => name),
     [...ceph.osds.values()].map((osd) => [osd.up, osd.in]),
     pgStatesOf(life),
-    user.list(Node).map((node) => [hasPower(node), node.spec?.unschedulable]),
+    user
+      .list(Node)
+      .map((node) => [hasPower(node), node.spec?.unschedulable, isUnderPressure(node)]),
     user
       .list(Deployment, namespace)
       .map(({ metadata }) => [metadata.generation, metadata.annotations]),

@@ -55,6 +55,13 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     hardware: { ...hardware, pullMs: 3 * minute },
     deeds: [{ ...deed("update", 0, 2 * minute), which: 0 }, deed("maintenance")],
   },
+  "a mon whose node stays under pressure, beside a janitor": {
+    site: { ...site, nodes: 4 },
+    deeds: [
+      deed("finishedPodsAreDeleted", 2 * minute, minute),
+      deed("nodeIsUnderPressure", 15 * minute),
+    ],
+  },
   "a quota that appears in the middle of an update": {
     site: { ...site, osdsEach: 2 },
     deeds: [{ ...deed("quotaAppears"), which: 5 }],

@@ -33,6 +33,7 @@ import {
   second,
 } from "./months-life.ts";
 import { lacksOf, watchNeeds } from "./months-needs.ts";
+import { harmlessNeighbours, neighbourErrands } from "./months-neighbours.ts";
 import { boundOn, growFromOneNode, shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
 import { watchStops } from "./months-stops.ts";
@@ -136,6 +137,7 @@ const errands = {
   ...fenceErrands,
   ...shapeErrands,
   ...unkindErrands,
+  ...neighbourErrands,
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
     for (let n = 0; n < life.nodes.length; n += 1)
@@ -190,7 +192,7 @@ function natureOf({ type }: Deed): Nature {
   // nothing tells the command that the disks of a deleted Node will return
   if (type === "renameNode") return "other";
   const isUpkeep = ["maintenance", "rollingReboot", "newDisk", "update"].includes(type);
-  if (isUpkeep || type in shapeErrands) return "work";
+  if (isUpkeep || type in shapeErrands || type in harmlessNeighbours) return "work";
   const isFault = ["nodeFails", "applicationsNodeFails", "diskDies", "mgrFails"].includes(type);
   return isFault ? "fault" : "other";
 }

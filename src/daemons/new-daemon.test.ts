@@ -75,6 +75,8 @@ async function parrotWorld() {
     devices: { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] },
   });
   const { kube, dependencies } = world;
+  // as the registry of kinds would; the CephCluster then tries a new image on the parrots' nodes
+  Object.assign(dependencies, { daemonTypes: [...dependencies.daemonTypes, parrotType] });
   const object = await kube.create(ConfigMap, {
     apiVersion: "v1",
     kind: "ConfigMap",

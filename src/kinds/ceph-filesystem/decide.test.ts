@@ -88,6 +88,7 @@ describe("which MDSs a roll-out changes", () => {
       awaited: [],
       candidates: [],
       last: [],
+      relief: [],
       ...expected,
     });
   });

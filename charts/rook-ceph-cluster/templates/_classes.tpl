@@ -78,9 +78,11 @@ But a class that exists keeps its form: Kubernetes allows no change.
 {{- $common := dict "root" $root "owner" $pool.name "provisioner" (include "cluster.driver" (list $root "rbd")) "mayBeDefault" true }}
 {{- $class := omit $pool.storageClass "parameters" "volumeBindingMode" "mountOptions" "allowedTopologies" }}
 {{- $live := lookup "storage.k8s.io/v1" "StorageClass" "" ($class.name | default $pool.name) }}
+{{- /* without a cluster, as under Argo CD, the class may exist and lack these parameters */}}
+{{- $isNew := and (not $live) (lookup "v1" "Namespace" "" "default") }}
 {{- range $name, $given := pick $pool.parameters "mapOptions" "unmapOptions" }}
 {{- $text := include "common.text" (list $given) }}
-{{- if and $text (or (not $live) (hasKey $live.parameters $name)) }}{{ $_ := set $plain $name $text }}{{ $_ := set $own $name $text }}{{ end }}
+{{- if and $text (or $isNew (hasKey ($live.parameters | default dict) $name)) }}{{ $_ := set $plain $name $text }}{{ $_ := set $own $name $text }}{{ end }}
 {{- end }}
 {{- if kindIs "invalid" $class.allowVolumeExpansion }}{{ $_ := set $class "allowVolumeExpansion" ($live.allowVolumeExpansion | default false) }}{{ end }}
 {{- $rooks := include "cluster.storageClass" (set (set (omit $common) "class" $class) "parameters" $plain) }}

@@ -76,7 +76,7 @@ ceph-csi-operator's choice.
 
 {{- /*
 Refuses a ceph-csi-operator from 1.1 on that would not start: this chart lacks one of its CRDs, and some of its permissions. It passes a release
-that has these from elsewhere. Takes the `root`, the `operator`, and the list of all `crds`.
+that already runs such a version. Takes the `root` and the `operator`.
 */}}
 {{- define "operator.refuseNewerCsi" }}
 {{- $lastKnown := "1.0.999" }}
@@ -84,9 +84,6 @@ that has these from elsewhere. Takes the `root`, the `operator`, and the list of
 {{- $hasRun := false }}
 {{- range dig "spec" "template" "spec" "containers" list $live }}
 {{- if and (eq .name "manager") (include "operator.isNewer" (list .image $lastKnown)) }}{{ $hasRun = true }}{{ end }}
-{{- end }}
-{{- range .crds }}
-{{- if and $.root.Release.IsUpgrade (eq .metadata.name "clientprofilereplications.csi.ceph.io") }}{{ $hasRun = true }}{{ end }}
 {{- end }}
 {{- if and (not $hasRun) (include "operator.isNewer" (list .operator.image $lastKnown)) }}
 {{- fail (printf "ceph-csi-operator.controllerManager.manager.image is %s, which needs CRDs and permissions that this chart does not have; remove its tag from the values, or install ceph-csi-operator with its own chart and set csi.installCsiOperator to false" .operator.image) }}

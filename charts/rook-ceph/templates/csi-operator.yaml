@@ -15,7 +15,7 @@
 {{- if hasPrefix "{" . }}{{ $crd := fromJson . }}{{ $_ := set $specs $crd.metadata.name $crd.spec }}{{ end }}
 {{- end }}
 {{- $crds := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "" }}
-{{- if $crds }}{{ include "operator.refuseNewerCsi" (dict "root" . "operator" $operator "crds" $crds.items) }}{{ end }}
+{{- if $crds }}{{ include "operator.refuseNewerCsi" (dict "root" . "operator" $operator) }}{{ end }}
 {{- /* A newer ceph-csi-operator keeps its CRDs. Those of further kinds always stay, because their objects would go with them. */}}
 {{- range $crds.items }}
 {{- if and (eq .spec.group "csi.ceph.io") (include "common.isOfRelease" (list $ .)) (or $operator.isNewer (not (hasKey $specs .metadata.name))) }}

@@ -78,7 +78,7 @@ describe("a cluster of one node beside other controllers", () => {
 
   test("is updated to a new release with those sidecars, and keeps one Pod for each Job", async () => {
     await setImage(await testCluster.cephImage("sid"));
-    await waitForVersion("20.2.4");
+    await waitForVersion(await testCluster.cephVersion("sid"));
 
     await eventually("the Pods of the trial are gone", async () => {
       const owners = (await jobPods()).map(({ metadata }) => metadata.labels?.["job-name"]);
@@ -91,7 +91,7 @@ describe("a cluster of one node beside other controllers", () => {
     // a node whose named devices all have OSDs is not inspected again
     const storage = { nodes: [{ name: "node1", deviceFilter: "^no-such-disk$" }] };
     await patch(`cephcluster/${clusterName}`, { spec: { storage } });
-    await waitForVersion("20.2.4");
+    await waitForVersion(await testCluster.cephVersion("sid"));
     const ready = await readiness();
     const before = await jobs();
 

@@ -16,10 +16,13 @@ const compilerOptions = {
   skipLibCheck: true,
 } as const;
 
-/** npm 12 installs a dependency from Git or from a URL only if the project allows that. */
+/**
+ * npm 12 installs a dependency from Git or from a URL only if the project allows that. With the
+ * value `root`, some releases of npm 11 refuse even a direct dependency.
+ */
 function npmSettings(source: string): Record<string, string> {
   if (source.startsWith("file:")) return {};
-  return { ".npmrc": `${source.startsWith("git") ? "allow-git" : "allow-remote"}=root\n` };
+  return { ".npmrc": `${source.startsWith("git") ? "allow-git" : "allow-remote"}=all\n` };
 }
 
 /** The files of a new project, by name. `source` is what npm installs as this package. */

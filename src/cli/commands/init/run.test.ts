@@ -70,8 +70,8 @@ test.each([
 });
 
 test.each([
-  ["git+https://git.example.org/jackdaw.git#1234", "allow-git=root\n"],
-  ["https://example.org/jackdaw.tgz", "allow-remote=root\n"],
+  ["git+https://git.example.org/jackdaw.git#1234", "allow-git=all\n"],
+  ["https://example.org/jackdaw.tgz", "allow-remote=all\n"],
 ])("a project lets npm 12 install the package from %s", (resolved, settings) => {
   installFrom(resolved);
   init("web");

@@ -3,7 +3,7 @@ import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 import { type ConfigSetting, settingOwner } from "../../../ceph/commands/config.ts";
 import { sameValue } from "../../../ceph/config-value.ts";
 import type { SpecLeftover } from "../pass/say-leftovers.ts";
-import { countersOfMgrs, isOfConnections, type WantedOption } from "./wanted-options.ts";
+import { countersOfMgrs, isFittingMonMode, isOfConnections, type WantedOption } from "./wanted-options.ts";
 
 /**
  * Ceph's defaults of options that the operator resets once no field requests a value. Rook does
@@ -50,7 +50,7 @@ export function leftOver(
   const isNeedless = (option: ConfigSetting): boolean => {
     const { name, value } = option;
     const owner = settingOwner(option);
-    if (owner === "global" && isOfConnections(option)) return true;
+    if (owner === "global" && isOfConnections(option)) return !isFittingMonMode(option, wanted);
     if (owner !== "mgr") return fieldOfOption(name) !== undefined;
     if (name === orchestratorOption) return value === "";
     const usual = resetTo.get(name);

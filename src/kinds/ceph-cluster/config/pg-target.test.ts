@@ -66,3 +66,14 @@ test.each(["global", "mgr"])(
     expect(await targets(world)).toEqual([`${section}=100`]);
   },
 );
+
+test("an upgrade that is given up before it reaches a mon leaves no target behind", async () => {
+  const world = await clusterOf20();
+  const metadata = { labels: { "ceph.rook.io/do-not-reconcile": "true" } };
+  await world.kube.mergePatch(Deployment, { ...key, name: "rook-ceph-mon-a" }, { metadata });
+
+  await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion } });
+  await world.settle();
+
+  expect(await targets(world)).toEqual([]);
+});

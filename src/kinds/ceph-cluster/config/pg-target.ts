@@ -22,11 +22,12 @@ interface PgTargetChanges {
  */
 export async function pgTargetChanges(
   ceph: Ceph,
-  { target, daemons }: Pick<VersionPlan, "target" | "daemons">,
+  { daemons }: Pick<VersionPlan, "daemons">,
   current: readonly ConfigSetting[],
   written: readonly WantedOption[],
 ): Promise<PgTargetChanges> {
-  const majors = [target ?? [], ...daemons].flat().map(({ version }) => version.major);
+  // the hold begins with the first mon, after which the user cannot give the upgrade up
+  const majors = daemons.map(({ version }) => version.major);
   if (majors.every((major) => major < majorWithMorePgs)) return { missing: [], needless: [] };
   const { name, value } = formerPgTarget;
   const isTarget = (option: WantedOption) => option.name === name && appliesTo("mgr", option);

@@ -371,12 +371,15 @@ test("an event names each default that the operator removes", async () => {
   ]);
 });
 
-test("without encryption, the mons' modes that Rook stored for it are removed", async () => {
-  const world = await clusterWith({});
+test.each([
+  ["go without encryption", false, 0],
+  ["stay with encryption", true, 3],
+])("the mons' modes that Rook has stored %s", async (_case, enabled, left) => {
+  const world = await clusterWith(enabled ? { network: { connections: { encryption: { enabled } } } } : {});
   for (const side of ["cluster", "service", "client"])
     await configSet(world.ceph.admin(), "global", `ms_mon_${side}_mode`, "secure");
 
   await world.reconcile(key);
 
-  expect(await options(world, /^ms_mon_/)).toEqual([]);
+  expect(await options(world, /^ms_mon_/)).toHaveLength(left);
 });

@@ -141,6 +141,12 @@ const ofConnections: ReadonlySet<string> = new Set([
   "rbd_default_map_options=ms_mode=prefer-crc",
 ]);
 
+/** Whether this is a mode of the mons that still fits the wanted options, which encrypt. */
+export function isFittingMonMode({ name }: Pick<WantedOption, "name">, wanted: readonly WantedOption[]): boolean {
+  const encrypts = wanted.some((each) => each.name === modes[0] && each.value === "secure");
+  return encrypts && monModes.some((each) => each === name);
+}
+
 /** Whether only `network.connections` sets this value. */
 export function isOfConnections({ name, value }: Pick<WantedOption, "name" | "value">): boolean {
   return ofConnections.has(`${name}=${value}`);

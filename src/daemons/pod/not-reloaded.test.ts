@@ -59,12 +59,19 @@ describe("Reloader, which restarts the Deployments whose ConfigMaps or Secrets c
     expect(await watched(world, changed)).toEqual([]);
   });
 
+  test("ignores the mons' endpoints, which the daemons of Rook use", async () => {
+    const { kube } = await createSettledWorld({ devices });
+    const endpoints = await kube.get(ConfigMap, { ...key, name: "rook-ceph-mon-endpoints" });
+
+    expect(endpoints && isIgnored(endpoints)).toBe(true);
+  });
+
   test("watches only the user's settings for the daemons, and still the Secrets of applications", async () => {
     const { world } = await statusScene();
     const all = await sources(world);
 
     expect(await watched(world, all)).toEqual(["rook-config-override"]);
     for (const { metadata } of all.filter(isIgnored))
-      expect(metadata.name).toMatch(/-keyring$|^rook-ceph-(config|osds-per-node)$/);
+      expect(metadata.name).toMatch(/-keyring$|^rook-ceph-(config|mon-endpoints|osds-per-node)$/);
   });
 });

@@ -3,7 +3,12 @@ import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
 import { type ConfigSetting, settingOwner } from "../../../ceph/commands/config.ts";
 import { sameValue } from "../../../ceph/config-value.ts";
 import type { SpecLeftover } from "../pass/say-leftovers.ts";
-import { countersOfMgrs, isFittingMonMode, isOfConnections, type WantedOption } from "./wanted-options.ts";
+import {
+  countersOfMgrs,
+  isFittingMonMode,
+  isOfConnections,
+  type WantedOption,
+} from "./wanted-options.ts";
 
 /**
  * Ceph's defaults of options that the operator resets once no field requests a value. Rook does

@@ -375,7 +375,9 @@ test.each([
   ["go without encryption", false, 0],
   ["stay with encryption", true, 3],
 ])("the mons' modes that Rook has stored %s", async (_case, enabled, left) => {
-  const world = await clusterWith(enabled ? { network: { connections: { encryption: { enabled } } } } : {});
+  const world = await clusterWith(
+    enabled ? { network: { connections: { encryption: { enabled } } } } : {},
+  );
   for (const side of ["cluster", "service", "client"])
     await configSet(world.ceph.admin(), "global", `ms_mon_${side}_mode`, "secure");
 

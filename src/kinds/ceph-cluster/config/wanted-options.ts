@@ -142,7 +142,10 @@ const ofConnections: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether this is a mode of the mons that still fits the wanted options, which encrypt. */
-export function isFittingMonMode({ name }: Pick<WantedOption, "name">, wanted: readonly WantedOption[]): boolean {
+export function isFittingMonMode(
+  { name }: Pick<WantedOption, "name">,
+  wanted: readonly WantedOption[],
+): boolean {
   const encrypts = wanted.some((each) => each.name === modes[0] && each.value === "secure");
   return encrypts && monModes.some((each) => each === name);
 }

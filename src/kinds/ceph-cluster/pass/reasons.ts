@@ -85,7 +85,8 @@ export const clusterReasons = {
   },
   UpdatingMons: {
     meaning: "the operator updates the mons one by one, to a new image or a new Pod template",
-    helps: "the message says what the next mon waits for; fix the problem that it names, if there is one",
+    helps:
+      "the message says what the next mon waits for; fix the problem that it names, if there is one",
   },
   ReplacingMon: {
     meaning:
@@ -129,7 +130,8 @@ export const clusterReasons = {
   },
   UpdatingMgrs: {
     meaning: "the operator updates the mgrs one by one, the active mgr last",
-    helps: "the message says what the next mgr waits for; fix the problem that it names, if there is one",
+    helps:
+      "the message says what the next mgr waits for; fix the problem that it names, if there is one",
   },
   RotatingKeys: {
     meaning:
@@ -172,7 +174,8 @@ export const clusterReasons = {
   },
   UpdatingOSDs: {
     meaning: "the operator updates the OSDs in batches of one failure domain",
-    helps: "the message says what the next OSD waits for; fix the problem that it names, if there is one",
+    helps:
+      "the message says what the next OSD waits for; fix the problem that it names, if there is one",
   },
   StartingCrashCollectors: {
     meaning:

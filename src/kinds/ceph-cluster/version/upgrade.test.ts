@@ -230,7 +230,8 @@ describe("an update of Ceph", () => {
       await messagesUntil(world, (message) => message.startsWith("Updating mgrs"));
       await world.kube.mergePatch(Node, { name: "node2" }, { spec });
       const osds = await messagesUntil(world, (message) =>
-        message.includes("osd.1 waits: its node"),
+        // the budget stays closed for some seconds after the last restart
+        message.endsWith("could not start there again"),
       );
       expect(osds.at(-1)).toBe(
         `Updating OSDs: 2 of 3 at 20.2.4; osd.1 waits: its node node2 ${why}, so it could not start there again`,

@@ -66,7 +66,7 @@ export function endpointsConfigMap(
     return { Name: node?.metadata.name ?? hostname, Hostname: hostname, Address: ofNode, zone };
   };
   const mapping = { node: Object.fromEntries(mons.map((mon) => [mon.id, nodeOf(mon)])) };
-  return {
+  const endpoints: ConfigMap = {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: withClusterMetadata(context, {
@@ -88,6 +88,8 @@ export function endpointsConfigMap(
       ]),
     },
   };
+  // the daemons of Rook use it until the operator has taken them over
+  return notReloaded(endpoints);
 }
 
 /**

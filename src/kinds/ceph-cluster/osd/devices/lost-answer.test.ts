@@ -102,6 +102,25 @@ describe("while a janitor deletes finished Pods", () => {
     expect(await osds(world)).toHaveLength(4);
   });
 
+  test("a named disk with several OSDs waits for its interval, too", async () => {
+    const devices = [{ name: "sdb", config: { osdsPerDevice: "2" } }];
+    const world = await createSettledWorld({
+      nodes: 1,
+      devices: { node1: ["sdb:20"] },
+      spec: {
+        mon: { count: 1 },
+        mgr: { count: 1 },
+        storage: { nodes: [{ name: "node1", devices }] },
+      },
+    });
+    const inspected = watchInspections(world);
+
+    await withJanitor(world, 3);
+
+    expect(await osds(world)).toHaveLength(2);
+    expect(inspected).toEqual([]);
+  });
+
   test("a named device that is refused still keeps the cluster from Ready", async () => {
     const world = await start();
     const nodes = ["node1", "node2", "node3", "node4"].map((name) => ({

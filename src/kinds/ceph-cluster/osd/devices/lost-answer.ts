@@ -7,6 +7,7 @@ import { type Job, jobEnd, type Stored } from "../../../../kube/index.ts";
 import type { World } from "../../pass/world.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import type { StorageNode } from "../../storage/storage-nodes.ts";
+import { isDevice } from "../crush/requested-class.ts";
 import { outdatedAgainMs, refusedAgainMs } from "./next-look.ts";
 
 /** What is known of a node whose latest inspection has lost its Pod. */
@@ -51,7 +52,8 @@ export function isAnswerNeeded({ context }: Pick<World, "context">, lost: LostAn
   const here = osdsOn(lost.osds, hostname);
   const mayNeverHaveAnswered = jobEnd(lost.job, "Complete") === undefined;
   // only the answer says why a requested OSD is missing
-  const lacksOsd = lost.osds.length === 0 || namesDeviceWithoutOsd(lost.storage, lost.osds);
+  const lacksOsd =
+    lost.osds.length === 0 || namesDeviceWithoutOsd(lost.storage, lost.osds, isDevice);
   // a migration wipes a disk only if the selection takes its present name
   const { migrates } = context.spec.storage;
   const mayMigrate = ({ store, isEncrypted }: PlacedOsd) =>
@@ -70,13 +72,15 @@ export function isAnswerMissed(lost: LostAnswer, now: number): boolean {
   );
 }
 
-/** Whether the spec names a device of this node that has no OSD. */
+/**
+ * Whether the spec names a device of this node that has no OSD. `isOn` says whether an OSD's device
+ * belongs to an entry of the spec.
+ */
 export function namesDeviceWithoutOsd(
   { selection, hostname }: StorageNode,
   osds: readonly PlacedOsd[],
+  isOn: typeof isDevice,
 ): boolean {
-  const taken = new Set(osdsOn(osds, hostname).map((osd) => osd.device));
-  return selection.devices.some((d) => !taken.has(pathOf(d.fullpath ?? d.name ?? "")));
+  const here = osdsOn(osds, hostname);
+  return selection.devices.some((entry) => !here.some(({ device }) => isOn(entry, device)));
 }
-
-const pathOf = (name: string) => (name.startsWith("/") ? name : `/dev/${name}`);

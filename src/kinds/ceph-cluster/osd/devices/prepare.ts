@@ -31,6 +31,7 @@ import { claimJobFields, prepareFields } from "../../pods/daemon-types.ts";
 import { claimLabels } from "../../storage/osd-claims.ts";
 import { osdsOn, type PlacedOsd } from "../../storage/placed-osd.ts";
 import { type StorageNode } from "../../storage/storage-nodes.ts";
+import { namesDevice } from "../crush/requested-class.ts";
 import { explainOsdExit } from "../explain-exit.ts";
 import { mayAnyHaveMoved } from "../is-node-gone.ts";
 import { sayLookFailed } from "./device-refusal.ts";
@@ -401,7 +402,8 @@ function hasNothingToFind(world: World, storage: StorageNode, osds: readonly Pla
   return (
     storage.selection.devices.length > 0 &&
     !mayAnyHaveMoved(world, osds) &&
-    !namesDeviceWithoutOsd(storage, osds)
+    // a disk with partitions may lack one of its OSDs
+    !namesDeviceWithoutOsd(storage, osds, namesDevice)
   );
 }
 

@@ -249,7 +249,8 @@ async function takeTurn<Own>(
   const obstacle = obstacleTo<Own>(isRelief ? [] : decision.awaited, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
   const stoppable = stoppableOf(world, managed, isRelief ? decision.relief : decision.candidates);
-  const untried = await untriedNodes(world, act, among(managed, stoppable));
+  const withCephsImage = options.type.hasOwnImage === true ? [] : stoppable;
+  const untried = await untriedNodes(world, act, among(managed, withCephsImage));
   const choice =
     stoppable.length === 0 && decision.candidates.length > 0
       ? heldByOverride(next)

@@ -1,6 +1,7 @@
 // Ceph reuses names, so only its times of creation say which thing of a name an object means.
 
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
+import { parseStamp } from "../../ceph/stamp.ts";
 import type { KubeObject } from "../../kube/index.ts";
 
 /** Tolerated clock difference between Ceph and Kubernetes in milliseconds. */
@@ -20,11 +21,14 @@ export interface Created {
 export const createdPools = (pools: readonly PoolDetail[]): Created[] =>
   pools.map(({ pool_name, create_time }) => ({ what: `pool ${pool_name}`, stamp: create_time }));
 
-const timeOf = (stamp: string) =>
-  Date.parse(`${stamp.replace(" ", "T").replace(/(\+0000|Z)$/, "")}Z`);
+/** A stamp without a zone is in UTC. */
+function timeOf(stamp: string): number {
+  const hasZone = /([+-]\d{4}|Z)$/.test(stamp);
+  return parseStamp(`${stamp.replace(" ", "T")}${hasZone ? "" : "Z"}`) ?? Number.NaN;
+}
 
 /**
- * Whether something that Ceph created at `stamp`, in UTC, is not older than the object. False if
+ * Whether something that Ceph created at `stamp` is not older than the object. False if
  * either time is unknown.
  */
 export function isCreatedSince({ metadata }: KubeObject, stamp: string): boolean {
@@ -32,7 +36,7 @@ export function isCreatedSince({ metadata }: KubeObject, stamp: string): boolean
 }
 
 /**
- * Whether something that Ceph created at `stamp`, in UTC, did not exist yet when a user deleted the
+ * Whether something that Ceph created at `stamp` did not exist yet when a user deleted the
  * object. A restore of etcd brings such old deletions back. False if either time is unknown.
  */
 export function isNewerThanDeletion({ metadata }: KubeObject, stamp: string): boolean {

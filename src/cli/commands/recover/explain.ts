@@ -332,7 +332,7 @@ function explainStores(refusal: OfStores): string {
     case "noRoom":
       return `the disk is too full for copies of the store of ${sayFailures(refusal.stores)}; free space for dataDirHostPath and the kubelet's folder, but remove no mon's folder; or, at the risk of losing the freshest store, go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
     case "storesNewer":
-      return `a newer Ceph than the image has probably written the store of ${refusal.stores.map(sayStore).join(", ")}, as after a restore of etcd; set cephVersion.image to the image that ran last, and run the command again only if the cluster does not become Ready`;
+      return `a newer Ceph than the image has probably written the store of ${refusal.stores.map(sayStore).join(", ")}, as after a restore of etcd; set cephVersion.image to the image that ran last, and run the command again only if the cluster does not become Ready; if the spec has that image, the store is damaged: go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
     case "storesDamaged":
       return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;
   }

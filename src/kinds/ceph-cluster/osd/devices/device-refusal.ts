@@ -332,7 +332,7 @@ function explainLayout(refusal: OfLayout): Omit<ExplainedRefusal, "isOwn"> {
     case "locked":
       return say(
         `is encrypted, and no passphrase opens it; without security.kms, the operator replaces a missing Secret ${refusal.secret} with a new passphrase`,
-        "set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the claim only if its data is not needed",
+        "do not reboot a node that still has it open; set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the claim only if its data is not needed",
       );
     case "retired":
       return say(

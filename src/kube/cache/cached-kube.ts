@@ -43,9 +43,10 @@ export interface CachedKube extends Kube {
   /**
    * Lists every cached kind again, and reports what differs. After a restore of etcd, the server
    * may accept a watch from a version that it has not reached, and send nothing. Resolves when each
-   * list has succeeded or failed; until one succeeds, reads of its kind go to the server.
+   * list has succeeded or failed; until one succeeds, reads of its kind go to the server. A
+   * cache of your own may lack it, and then stays as it is.
    */
-  listAgain(): Promise<void>;
+  listAgain?(): Promise<void>;
   health(): CacheHealth;
 }
 

@@ -12,8 +12,7 @@ import {
 } from "./health-server.ts";
 
 /** The methods of a cache that the manager uses. */
-export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health"> &
-  Partial<Pick<CachedKube, "listAgain">>;
+export type ManagedCache = Pick<CachedKube, "start" | "synced" | "health" | "listAgain">;
 
 /** Options of a manager whose caches and controllers are connected by hand. */
 export interface ManagerOptions {

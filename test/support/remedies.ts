@@ -204,11 +204,8 @@ const osdsAndKeys: readonly Remedy[] = [
     after: "ceph osd tree",
     prints: /zone b\s.*\n.*host node2/,
   },
-  {
-    command: "ceph osd tree down",
-    before: "ceph osd set noup && ceph osd down 1",
-    prints: /osd\.1 +down/,
-  },
+  { command: "ceph osd down 1", before: "ceph osd set noup", prints: /marked down osd\.1/ },
+  { command: "ceph osd tree down", prints: /osd\.1 +down/ },
   {
     command: "ceph auth rm osd.1",
     after: "! ceph auth get osd.1",

@@ -13,6 +13,8 @@ metadata:
       blockOwnerDeletion: true
   finalizers:
     - ceph.rook.io/disaster-protection
+  annotations:
+    reloader.stakater.com/ignore: "true"
 data:
   data: a=10.96.0.1:6789
   externalMons: ""

@@ -146,5 +146,6 @@ async function endHeldRotations({ jobs, pods }: World, act: Act): Promise<void> 
 }
 
 /** The name of the data's claim whose passphrase a Job rotates. */
-export const rotatedClaimOf = (job: Job): string | undefined =>
-  /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];
+export function rotatedClaimOf(job: Job): string | undefined {
+  return /"data":"([^"]+)"/.exec(askedOf(job) ?? "")?.[1];
+}

@@ -73,7 +73,7 @@ export interface SimCluster {
    * lost, start again in the next cluster.
    */
   save(): SimClusterState;
-  readonly faults: SimFaults;
+  readonly faults: Required<SimFaults>;
   stop(): void;
 }
 

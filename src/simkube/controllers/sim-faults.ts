@@ -14,9 +14,9 @@ export interface SimFaults {
    */
   refusePods(why: (pod: Pod) => string | undefined): () => void;
   /** Lets a webhook change the Pods that controllers create. Returns a function to undo this. */
-  mutatePods(change: (pod: Pod) => Pod): () => void;
+  mutatePods?(change: (pod: Pod) => Pod): () => void;
   /** The Pod after all webhooks. */
-  mutated(pod: Pod): Pod;
+  mutated?(pod: Pod): Pod;
   /** The override for a Pod that starts. */
   planOf(pod: Pod, node: Node): PodPlan | undefined;
   /** Why the API server refuses to create a Pod. */
@@ -24,7 +24,7 @@ export interface SimFaults {
 }
 
 /** Creates a cluster without faults. */
-export function createSimFaults(): SimFaults {
+export function createSimFaults(): Required<SimFaults> {
   const plans = new Set<(pod: Pod, node: Node) => PodPlan | undefined>();
   const refusals = new Set<(pod: Pod) => string | undefined>();
   const mutations = new Set<(pod: Pod) => Pod>();

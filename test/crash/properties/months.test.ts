@@ -51,6 +51,10 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [deed("update")],
     turns: [{ unanswered: "osd dump" }],
   },
+  "an update whose nodes pull for minutes": {
+    hardware: { ...hardware, pullMs: 3 * minute },
+    deeds: [{ ...deed("update", 0, 20 * minute), which: 2 }],
+  },
   "a drain that evicts the Pod of a Job": {
     hardware: { ...hardware, pullMs: 3 * minute },
     deeds: [{ ...deed("update", 0, 2 * minute), which: 0 }, deed("maintenance")],

@@ -5,6 +5,7 @@ import type { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { lastEvent } from "../../../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { endedByOwnContainer } from "../../../../daemons/pod/job-container.ts";
+import { timeOf } from "../../../../daemons/pod/pods.ts";
 import { apps, findingsOf } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../../../kube/index.ts";
 import type { ManagedObject } from "../../../../reconcile/kind-definition.ts";
@@ -27,6 +28,8 @@ export interface Causes {
   /** The CephCluster's Jobs that have not completed, and their Pods. */
   readonly jobs: readonly Stored<Job>[];
   readonly jobPods: readonly Stored<Pod>[];
+  /** When Jobs have finished running a new image, in milliseconds since 1970. */
+  readonly imageTriedAt?: readonly number[];
   /** A prepare Pod of Rook, which has no deadline, that has run for too long. */
   readonly hung: { readonly pod: string; readonly lastLine: string | undefined } | undefined;
   /** Whether the cluster lacks devices, and some have OSDs of another cluster. */
@@ -118,7 +121,7 @@ async function askEach<T>(
 async function observeJobs(
   look: Look,
   { status }: Stored<CephCluster>,
-): Promise<Pick<Causes, "jobs" | "jobPods" | "hasForeignOsds">> {
+): Promise<Pick<Causes, "jobs" | "jobPods" | "imageTriedAt" | "hasForeignOsds">> {
   const { kube, namespace } = look;
   const among = (key: string, values: readonly string[]) => ({
     namespace,
@@ -131,7 +134,8 @@ async function observeJobs(
   const unfinished = all.some(isOpen)
     ? ((await read(look, kube.list(Pod, { ...ofJobs, fields }))) ?? [])
     : [];
-  const jobs = endedByOwnContainer(all, unfinished).filter(isOpen).slice(0, mostAsked);
+  const judged = endedByOwnContainer(all, unfinished);
+  const jobs = judged.filter(isOpen).slice(0, mostAsked);
   const podsOf = async (some: readonly Stored<Job>[]) => {
     const names = some.map(({ metadata }) => metadata.name);
     return some.length === 0
@@ -150,6 +154,9 @@ async function observeJobs(
   return {
     jobs,
     jobPods: await withLastWords(look, jobPods),
+    imageTriedAt: judged
+      .filter((job) => appOf(job) === apps.version)
+      .flatMap((job) => timeOf(job.status?.completionTime) ?? []),
     hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign"),
   };
 }

@@ -257,6 +257,8 @@ function stallOf(
   const changed = Math.max(
     began ?? now,
     movedAt ?? 0,
+    // a pull may take minutes, and no daemon changes meanwhile
+    ...(hasDaemons ? (causes.imageTriedAt ?? []) : []),
     ...(hasDaemons ? seen.pods.map(scheduledAt) : []),
     ...(object === cluster
       ? causes.jobs.flatMap((job) => timeOf(job.metadata.creationTimestamp) ?? [])

@@ -257,7 +257,11 @@ function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
       .some(
         ({ metadata, spec }) => metadata.labels?.["mon"] === id && spec?.nodeName !== undefined,
       );
-    const promisedMs = (node.spec?.unschedulable === true || isInService(node) ? 20 : 10) * minute;
+    const isRefused = life.user
+      .get(Deployment, { namespace, name: `rook-ceph-mon-${id}` })
+      ?.status?.conditions?.some(({ type }) => type === "ReplicaFailure");
+    const mayBeDrain = node.spec?.unschedulable === true || (isInService(node) && !isRefused);
+    const promisedMs = (mayBeDrain ? 20 : 10) * minute;
     return (isDrained || !isInService(node)) && outForMs(id) >= promisedMs - noticedAfterMs;
   });
   return isLost ? [] : ["a mon was created, although none is lost"];

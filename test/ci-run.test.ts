@@ -69,7 +69,7 @@ describe(".ci/run", () => {
     expect(calls.filter((call) => call !== crash)).toEqual([
       "make test",
       "make test-python",
-      "make mutants SHARE=10 TURN=commit",
+      "make mutants SHARE=15 TURN=commit",
       "make --silent build/crash.mjs build/properties.mjs",
       "make e2e",
       "cluster down --purge",

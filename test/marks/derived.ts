@@ -164,10 +164,14 @@ export const derived: readonly Mark[] = [
   },
   {
     place: "annotation",
-    keys: ["csi.rook.io/RBDProvisionerSecret", "csi.rook.io/CephFSProvisionerSecret"],
+    keys: [
+      "csi.rook.io/RBDProvisionerSecret",
+      "csi.rook.io/RBDNodeSecret",
+      "csi.rook.io/CephFSProvisionerSecret",
+    ],
     on: "the Secrets of the CSI drivers",
     is: "derived",
-    says: "which of them the provisioners use",
+    says: "which of them the drivers use",
   },
   {
     place: "annotation",

@@ -17,7 +17,7 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   });
   await world.settle();
   const identity = { ...key, name: "rook-ceph-mon" };
-  const ofKeyring = { "reloader.stakater.com/ignore": "true" };
+  const notReloaded = { "reloader.stakater.com/ignore": "true" };
   const annotations = async () => {
     const objects = [
       await world.kube.get(Secret, identity),
@@ -28,8 +28,8 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   };
   expect(await annotations()).toEqual([
     { backup: "daily" },
-    { ...ofKeyring, backup: "daily" },
-    { backup: "daily" },
+    { ...notReloaded, backup: "daily" },
+    { ...notReloaded, backup: "daily" },
   ]);
   const { data } = (await world.kube.get(Secret, identity)) ?? {};
 
@@ -40,12 +40,12 @@ test("annotations.clusterMetadata marks the objects to back up, and follows the 
   await world.settle();
   expect(await annotations()).toEqual([
     { theirs: "kept", archive: "yes" },
-    { ...ofKeyring, archive: "yes" },
-    { archive: "yes" },
+    { ...notReloaded, archive: "yes" },
+    { ...notReloaded, archive: "yes" },
   ]);
 
   await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null } });
   await world.settle();
-  expect(await annotations()).toEqual([{ theirs: "kept" }, ofKeyring, {}]);
+  expect(await annotations()).toEqual([{ theirs: "kept" }, notReloaded, notReloaded]);
   expect((await world.kube.get(Secret, identity))?.data).toEqual(data);
 });

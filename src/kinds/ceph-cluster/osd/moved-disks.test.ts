@@ -83,7 +83,10 @@ describe("an OSD that another node shows", () => {
   test.each<[string, string]>([
     ["an assertion failed", "see its log"],
     ["diskMissing node=own osd=2 uuid=abcdef-1 device=", "reattach the disk"],
-    ["passphraseLost osd=2 place=Vault", "restore it"],
+    [
+      "passphraseLost osd=2 place=Vault",
+      "do not reboot its node, whose open device may be the last access to the data; restore it",
+    ],
   ])("keeps its remedy, without a removal, if its own node shows it too: %s", (message, help) => {
     expect(helpAfterExit(message, answer("own", shown))).toBe(help);
   });

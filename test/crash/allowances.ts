@@ -18,6 +18,12 @@ export interface Allowance extends Readonly<Record<Effort, number>> {
 }
 
 /**
+ * An additional pass may meet PGs that peer. It then closes the OSDs' budget, which opens 12 s after
+ * their change.
+ */
+const additionalPassMs = 15_000;
+
+/**
  * A new operator reads everything once more; its first passes write what the one before had not
  * yet.
  */
@@ -27,7 +33,7 @@ const restart: Allowance = {
   reads: 500,
   refusals: 6,
   events: 10,
-  moreDelayMs: 10_000,
+  moreDelayMs: additionalPassMs,
   why: "a new operator reads everything once more; in a roll-out each pass that it makes more asks Ceph a dozen questions",
 };
 /** One pass, or a few, are made again. */
@@ -37,8 +43,8 @@ const again: Allowance = {
   reads: 500,
   refusals: 6,
   events: 10,
-  moreDelayMs: 10_000,
-  why: "the pass is made again, at most ten seconds later",
+  moreDelayMs: additionalPassMs,
+  why: "the pass is made again",
 };
 /** What is decided from an old view is refused, or makes no difference, until the view is new. */
 const oldView: Allowance = {

@@ -477,3 +477,13 @@ describe("5 s after an election, clients may know only the oldest mon that serve
     expect(decideMons(see(mons, 3, young))).toEqual({ type: "dismiss", id });
   });
 });
+
+test("a mon that a new cluster's monmap may list without a name does not count as removed", () => {
+  const seen = see("a-! b c", 3);
+  const mons = seen.mons.map((mon) =>
+    mon.isInMap ? mon : { ...mon, mayBeUnnamed: true as const },
+  );
+
+  expect(decideMons(seen)).toEqual({ type: "dismiss", id: "a" });
+  expect(decideMons({ ...seen, mons })).toMatchObject({ type: "awaitJoin", id: "a" });
+});

@@ -399,7 +399,8 @@ function makesWay(seen: ObservedMons, mon: MonView): boolean {
  */
 export function isRemoved(mons: readonly MonView[], mon: MonView): boolean {
   const isLater = (other: MonView) => other.isInMap && daemonIndex(other.id) > daemonIndex(mon.id);
-  return mon.isMember && !mon.isInMap && ownOf(mons).some(isLater);
+  const isAbsent = !mon.isInMap && mon.mayBeUnnamed !== true;
+  return mon.isMember && isAbsent && ownOf(mons).some(isLater);
 }
 
 /**

@@ -98,6 +98,8 @@ export interface MonView extends MonLocation {
    */
   readonly isMember: boolean;
   readonly isInMap: boolean;
+  /** The monmap lacks its name, but has a mon without a name. */
+  readonly mayBeUnnamed?: true;
   readonly isInQuorum: boolean;
   readonly hasDeployment: boolean;
   readonly hasService: boolean;
@@ -254,6 +256,7 @@ export function monViews(input: {
         }),
         isMember: isLost ? quorum.map.has(id) : known.has(id),
         isInMap: quorum?.map.has(id) === true,
+        ...(mayBeUnnamed(quorum, id) ? { mayBeUnnamed: true } : {}),
         isInQuorum,
         hasDeployment: deployment !== undefined,
         hasService: services.has(id),
@@ -277,6 +280,12 @@ export function monViews(input: {
           : obstaclesOf(pods, node, location, objects.pods)),
       };
     });
+}
+
+/** A new cluster's monmap lists a mon that has never run as `noname-…`. */
+function mayBeUnnamed(quorum: MonQuorum | undefined, id: string): boolean {
+  const names = [...(quorum?.map.keys() ?? [])];
+  return !names.includes(id) && names.some((name) => name.startsWith("noname-"));
 }
 
 /** The node with this address: a mon on the host network runs there, and has its store there. */

@@ -27,7 +27,8 @@ import { rbdMirrorKind } from "./ceph-rbd-mirror/kind.ts";
 import { claimKind } from "./object-bucket-claim/kind.ts";
 
 /** The kinds that belong to a CephCluster. CONTRIBUTING.md describes how to add one. */
-export const childKinds: readonly (KindDefinition & ChildParts<ManagedObject>)[] = [
+export const childKinds: readonly (KindDefinition &
+  Pick<ChildParts<ManagedObject>, "problems" | "clusterNamespace">)[] = [
   clientKind,
   blockPoolKind,
   radosNamespaceKind,

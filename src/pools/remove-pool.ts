@@ -7,13 +7,15 @@ import { blocked, done, recheck, type StepOutcome } from "../reconcile/pass/outc
 import { leftRules } from "./crush-rules.ts";
 import { sayRemovalRefused } from "./explain.ts";
 import { profileNameOf } from "./look-at-pool.ts";
-import type { PoolReason } from "./reasons.ts";
 
 /**
  * Removes a pool with all its data, then its CRUSH rules and its erasure code profile if no other
  * pool uses them. Idempotent.
  */
-export async function removePool(ceph: Permit, name: string): Promise<StepOutcome<PoolReason>> {
+export async function removePool(
+  ceph: Permit,
+  name: string,
+): Promise<StepOutcome<"PoolDeletionRefused">> {
   if ((await poolDetails(ceph)).some(({ pool_name }) => pool_name === name)) {
     const error = await failureOf(deletePool(ceph, name), "EPERM");
     if (error !== undefined)

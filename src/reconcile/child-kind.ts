@@ -10,7 +10,6 @@ import type {
   StatusTraits,
   TriggerContext,
 } from "./kind-definition.ts";
-import type { CommonReason } from "./status/common-reasons.ts";
 
 /** A condition that reports whether an object's deletion is blocked. */
 interface DeletionCondition {
@@ -21,12 +20,9 @@ interface DeletionCondition {
   readonly free: string;
 }
 
-/** Possible reasons of a child's conditions. */
-export type ChildReason<Own extends string> = Own | CommonReason;
-
-/** What a kind that belongs to a CephCluster says of itself. */
-export interface ChildParts<T extends ManagedObject>
-  extends ChildSteps<T>,
+/** What a kind that belongs to a CephCluster says of itself; `R` are its reasons. */
+export interface ChildParts<T extends ManagedObject, R extends string = string>
+  extends ChildSteps<T, R>,
     Omit<
       KindDefinition<T>,
       | "events"
@@ -70,9 +66,9 @@ const cluster: readonly ReadKind[] = [
  * owns and of its CephCluster trigger a pass: after a change of the CephCluster, Ceph may respond
  * again.
  */
-export function defineChildKind<T extends ManagedObject>(
-  child: ChildParts<T>,
-): Readonly<KindDefinition<T, never> & ChildParts<T>> {
+export function defineChildKind<T extends ManagedObject, R extends string>(
+  child: ChildParts<T, R>,
+): Readonly<KindDefinition<T, never> & ChildParts<T, R>> {
   const { kind, reads, longIntervalMs } = child;
   return {
     ...child,

@@ -20,6 +20,7 @@ import { tenantOf } from "./cluster/tenant.ts";
 import { type Dependents, sayAllDependents } from "./deletion/dependents.ts";
 import type { Refusal } from "./deletion/gate.ts";
 import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
+import type { HealthReason } from "./health/reasons.ts";
 import { checkPoolsHealth } from "./health/step.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
@@ -30,13 +31,14 @@ import { type Act, actOf, type ChildWorld } from "./pass/pass.ts";
 import type { DeletionState, PassResult } from "./pass/pass-result.ts";
 import {
   combine,
+  createCephStepRunner,
   failed,
   isDone,
   type StepResult,
   type Steps,
-  stepsOf,
   unanswered,
 } from "./pass/steps.ts";
+import type { CommonReason } from "./status/common-reasons.ts";
 import { whoIs } from "./status/report.ts";
 import { sayProblems } from "./status/say-problems.ts";
 
@@ -53,13 +55,15 @@ export type OwnStatus<T extends ManagedObject> = Omit<
  * The steps of a pass. `hold` adds the finalizer; it throws on a conflict, so call it outside
  * `run`.
  */
-export type HoldingSteps<T = unknown> = Steps & { readonly hold: () => Promise<T> };
+export type HoldingSteps<R extends string, T = unknown> = Steps<R> & {
+  readonly hold: () => Promise<T>;
+};
 
 /**
  * What a kind that belongs to a CephCluster does in a pass. All functions are idempotent and write
- * only differences.
+ * only differences. `R` are the reasons of its conditions.
  */
-export interface ChildSteps<T extends ManagedObject>
+export interface ChildSteps<T extends ManagedObject, R extends string>
   extends Pick<KindDefinition<T>, "kind" | "daemonTypes"> {
   /**
    * The namespace of the object's CephCluster; its own by default. `namespace` in its world is
@@ -75,7 +79,11 @@ export interface ChildSteps<T extends ManagedObject>
   /** Problems that the schema cannot catch; empty for a valid spec. */
   problems(object: T): readonly SpecProblem[];
   /** Runs the steps that make Ceph and Kubernetes match the spec, as far as possible now. */
-  reconcile(world: ChildWorld<T>, act: Act, steps: HoldingSteps<Stored<T>>): Promise<OwnStatus<T>>;
+  reconcile(
+    world: ChildWorld<T>,
+    act: Act,
+    steps: HoldingSteps<R, Stored<T>>,
+  ): Promise<OwnStatus<T>>;
   /**
    * The names of the pools without which the object cannot serve its clients; `all` are the pools
    * in Ceph. The object is not Ready while one of them is full or inactive, so its kind needs
@@ -96,12 +104,12 @@ export interface ChildSteps<T extends ManagedObject>
    * owner reference. If the gate refuses because of dependents, the object is reconciled as usual,
    * so change nothing before asking it.
    */
-  remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<string> | Refusal>;
+  remove(world: ChildWorld<T>, act: Act): Promise<StepOutcome<R> | Refusal>;
   /**
    * Replaces these steps in an external cluster, for a kind that there only refers to what the
    * cluster's admin has made.
    */
-  readonly external?: Pick<ChildSteps<T>, "reconcile" | "dependents" | "remove">;
+  readonly external?: Pick<ChildSteps<T, R>, "reconcile" | "dependents" | "remove">;
   /**
    * Whether this object of a kind with `daemonTypes` runs daemons; true by default. The operator
    * runs none for an external cluster.
@@ -114,15 +122,15 @@ export interface ChildSteps<T extends ManagedObject>
  * that Ceph responds, keeps a finalizer while the object has data in Ceph, and lets the kind create
  * or remove it.
  */
-export async function workOnChild<T extends ManagedObject>(
-  kind: ChildSteps<T>,
+export async function workOnChild<T extends ManagedObject, R extends string>(
+  kind: ChildSteps<T, R>,
   holding: Holding<T>,
 ): Promise<PassResult | "released"> {
   const { deps, object, signal } = holding;
   const { namespace: ownNamespace, name, deletionTimestamp } = object.metadata;
   const namespace = kind.clusterNamespace?.(object) ?? ownNamespace;
   const isDeleting = deletionTimestamp !== undefined;
-  const stop = (outcome: StepOutcome<string>): PassResult => ({
+  const stop = (outcome: StepOutcome<CommonReason>): PassResult => ({
     outcomes: [outcome],
     deletion: isDeleting ? going : undefined,
   });
@@ -187,7 +195,7 @@ export async function workOnChild<T extends ManagedObject>(
   const forVolumes = () =>
     Promise.resolve([{ what: "PersistentVolume", count: volumes.length, names: volumes }]);
   const steps = volumes.length > 0 ? { ...own, dependents: forVolumes } : own;
-  return runSteps(
+  return reconcileOrRemove(
     steps,
     holding,
     world,
@@ -198,15 +206,18 @@ export async function workOnChild<T extends ManagedObject>(
 const going = { state: "going" } as const;
 
 /** Removes an object that is being deleted and that nothing uses; reconciles any other. */
-async function runSteps<T extends ManagedObject>(
-  kind: ChildSteps<T>,
+async function reconcileOrRemove<T extends ManagedObject, R extends string>(
+  kind: ChildSteps<T, R>,
   holding: Holding<T>,
   world: ChildWorld<T>,
   act: Act,
 ): Promise<PassResult | "released"> {
   const { object } = world;
   const { deletionTimestamp } = object.metadata;
-  const steps = stepsOf(world, act, { patienceMs: holding.deps.cephPatienceMs, needsCeph: true });
+  const steps = createCephStepRunner<R | CommonReason | HealthReason>(world, act, {
+    patienceMs: holding.deps.cephPatienceMs,
+    needsCeph: true,
+  });
   const reconcile = async (): Promise<PassResult> => {
     const status = await kind.reconcile(world, act, { ...steps, hold: holding.hold });
     steps.report(hazardResult(findHazards(object, hazardFactsOf(world, steps.results()))));
@@ -263,7 +274,7 @@ async function runSteps<T extends ManagedObject>(
 /** The facts that the steps have seen, so that hazards cost no request. */
 function hazardFactsOf(
   { cluster }: ChildWorld,
-  results: readonly StepResult<unknown>[],
+  results: readonly StepResult<unknown, string>[],
 ): HazardFacts {
   return results.reduce<HazardFacts>((facts, { hazardFacts }) => ({ ...facts, ...hazardFacts }), {
     operator: "jackdaw",
@@ -272,11 +283,11 @@ function hazardFactsOf(
 }
 
 /** Finds the dependents if there are any. */
-async function removeUnlessUsed<T extends ManagedObject>(
-  kind: ChildSteps<T>,
+async function removeUnlessUsed<T extends ManagedObject, R extends string>(
+  kind: ChildSteps<T, R>,
   world: ChildWorld<T>,
   act: Act,
-): Promise<StepResult<readonly Dependents[]>> {
+): Promise<StepResult<readonly Dependents[], R | Refusal["reason"]>> {
   const found = (await kind.dependents?.(world, act)) ?? [];
   if (found.length > 0) return { outcome: done, found };
   const outcome = await kind.remove(world, act);
@@ -298,7 +309,7 @@ function withoutCluster(
   cluster: "none" | "doomed",
   namespace: string,
   isAwaited: boolean,
-): StepOutcome<string> {
+): StepOutcome<CommonReason> {
   const consequence = isAwaited
     ? "waits until this object is deleted"
     : "does not wait for this object; delete the object before you remove the operator";

@@ -6,6 +6,7 @@ import {
   type Request,
   type Result,
   removeFinalizer,
+  summarizeSteps,
 } from "../runtime/index.ts";
 import { whyLeftAlone } from "./cluster/left-alone.ts";
 import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
@@ -153,9 +154,7 @@ function holdingOf<T extends ManagedObject>(
 }
 
 function again({ outcomes, rechecks = [] }: Pick<PassResult, "outcomes" | "rechecks">): Result {
-  const delays = outcomes.flatMap((o) =>
-    "recheckAfterMs" in o && o.recheckAfterMs !== undefined ? [o.recheckAfterMs] : [],
-  );
-  delays.push(...rechecks);
+  const { recheckAfterMs } = summarizeSteps(outcomes);
+  const delays = recheckAfterMs === undefined ? rechecks : [recheckAfterMs, ...rechecks];
   return delays.length === 0 ? {} : { requeueAfterMs: Math.min(...delays) };
 }

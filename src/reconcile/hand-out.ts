@@ -46,7 +46,7 @@ export interface Handout<R extends string = "NameTaken"> {
   readonly blocksDeletion?: true;
   /**
    * What to report if it belongs to something else, for a kind with a reason or a remedy of its
-   * own.
+   * own. Without a `reason`, `R` must be `NameTaken`.
    */
   readonly taken?: { readonly reason?: R; readonly message: string };
 }
@@ -109,7 +109,7 @@ export async function handOut<R extends string = "NameTaken">(
     blocksDeletion,
     taken,
   }: Handout<R>,
-): Promise<StepOutcome<R | "NameTaken" | "MissingRights">> {
+): Promise<StepOutcome<NoInfer<R> | "MissingRights">> {
   const of = kind as Kind<KubeObject & { data?: Record<string, string>; type?: string }>;
   const key = { namespace: world.namespace, name };
   const recode = (texts: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
@@ -122,7 +122,7 @@ export async function handOut<R extends string = "NameTaken">(
         )
       : texts;
   const owner = { ...world.owner, blockOwnerDeletion: blocksDeletion === true };
-  const reason = taken?.reason ?? "NameTaken";
+  const reason = taken?.reason ?? ("NameTaken" as R);
   try {
     const found = await kube.get(of, key);
     const current = recode(found?.data ?? {}, "base64", "utf8");

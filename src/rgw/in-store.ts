@@ -56,11 +56,11 @@ export async function reachStoreIfAny(
  * the forced deletion of the store lets the object go, because otherwise neither could ever be
  * deleted.
  */
-export async function removeFromStore(
+export async function removeFromStore<R extends string>(
   act: Act,
   key: Required<ObjectKey>,
-  remove: (reached: ReachedStore) => Promise<StepOutcome<string>>,
-): Promise<StepOutcome<string>> {
+  remove: (reached: ReachedStore) => Promise<StepOutcome<R>>,
+): Promise<StepOutcome<R | "StoreMissing" | "StoreNotReady">> {
   const { outcome, found } = await reachStoreIfAny(act, key);
   let problem = "message" in outcome ? outcome.message : undefined;
   try {

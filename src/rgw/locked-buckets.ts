@@ -31,7 +31,7 @@ export async function deleteUnlessLocked(
   purger: Purger,
   { bucket, uid }: { readonly bucket: RgwBucket; readonly uid: string },
   wayToKeep: string,
-): Promise<Refusal | StepOutcome<string>> {
+): Promise<Refusal | StepOutcome<"PurgingBucket" | "Deleting">> {
   const path = bucketPath(bucket.bucket, uid);
   if (!mayHaveLock(bucket)) return ensurePurge(purger, path, bucket);
   if (await removeEmptyBucket(purger.permit, purger.gateway, path)) return done;

@@ -382,7 +382,10 @@ async function isRootNeeded(live: KubeReader, namespace: string): Promise<boolea
 }
 
 /** Removes `.rgw.root` if no realm, zone or other object needs it. */
-export async function removeRootPool(world: ChildWorld, act: Act): Promise<Outcome> {
+export async function removeRootPool(
+  world: ChildWorld,
+  act: Act,
+): Promise<StepOutcome<"PoolDeletionRefused">> {
   const permit = await gate(act, {
     what: `delete pool ${rootPool}`,
     request: deletionOf(world.object),

@@ -120,3 +120,7 @@ export {
 } from "./program/resource.ts";
 export { runOperator } from "./program/run-operator.ts";
 export { type Structural, toStructural } from "./program/structural-schema.ts";
+export { blocked, done, type StepOutcome, waiting } from "./steps/outcome.ts";
+export { runSteps } from "./steps/run-steps.ts";
+export { createStepRunner, isDone, type StepResult, type StepRunner } from "./steps/step-runner.ts";
+export { summarizeSteps } from "./steps/summarize-steps.ts";

@@ -5,12 +5,12 @@ import { triggerMarked } from "../../csi/configure/profile-owner.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { done } from "../../reconcile/pass/outcome.ts";
 import { removeProfile } from "./profile.ts";
-import { namespaceReasons } from "./reasons.ts";
+import { type NamespaceReason, namespaceReasons } from "./reasons.ts";
 import { reconcileNamespace, referToNamespace } from "./reconcile.ts";
 import { removeNamespace } from "./remove.ts";
 
 /** CephBlockPoolRadosNamespace: a RADOS namespace for RBD images. */
-export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace>({
+export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace, NamespaceReason>({
   kind: CephBlockPoolRadosNamespace,
   about:
     "A RADOS namespace in the pool `blockPoolName`, which separates the RBD images of several tenants, and a ClientProfile for CSI volumes in it. The operator adopts an existing one, and several objects may share one. " +

@@ -47,7 +47,10 @@ const poolOf = async ({ object, namespace }: World, { kube }: Act) =>
  * several objects with one namespace, the oldest one with `mirroring` decides. Asks Ceph nothing
  * unless the object or its pool is mirrored.
  */
-export function ensureMirroring(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+export function ensureMirroring(
+  world: World,
+  act: Act,
+): Promise<StepResult<MirrorStatus, NamespaceReason>> {
   const { object, namespace } = world;
   return withRefusals(async () => {
     const mirrored = (await act.kube.list(CephBlockPoolRadosNamespace, { namespace })).filter(
@@ -71,7 +74,7 @@ export function ensureMirroring(world: World, act: Act): Promise<StepResult<Mirr
   });
 }
 
-async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus, NamespaceReason>> {
   const { ceph } = act;
   const pool = await poolOf(world, act);
   const place = placeOf(world.object);
@@ -116,7 +119,7 @@ async function moveRemote(
   act: Act,
   info: MirrorInfo,
   remote: string,
-): Promise<StepOutcome<string> | undefined> {
+): Promise<StepOutcome<NamespaceReason> | undefined> {
   const place = placeOf(object);
   if (info.remote_namespace === null)
     return mirroringRefused({ type: "needsCeph20", field: "mirroring.remoteNamespace" });

@@ -1,6 +1,7 @@
 import { profileReasons } from "../../csi/configure/reasons.ts";
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephBlockPoolRadosNamespace's conditions, in addition to those of every kind. */
@@ -37,4 +38,4 @@ export const namespaceReasons = {
   ...healthReasons,
 } as const satisfies Meanings;
 
-export type NamespaceReason = keyof typeof namespaceReasons;
+export type NamespaceReason = ChildReason<keyof typeof namespaceReasons>;

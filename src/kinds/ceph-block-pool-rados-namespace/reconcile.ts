@@ -31,7 +31,7 @@ import type { NamespaceReason } from "./reasons.ts";
 export async function reconcileNamespace(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<NamespaceReason>,
 ): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
   const namespace = await run("rados namespace", () => ensureNamespace(world, act));
   const clusterID = clusterIdOf(world.object);
@@ -50,7 +50,7 @@ export async function reconcileNamespace(
 export async function referToNamespace(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<NamespaceReason>,
 ): Promise<OwnStatus<CephBlockPoolRadosNamespace>> {
   await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };

@@ -10,7 +10,6 @@ import {
   removeRbdLeftovers,
   removeRbdNamespace,
 } from "../../ceph/commands/rbd.ts";
-import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { createdPools } from "../../reconcile/deletion/creation-time.ts";
 import {
   deletionOf,
@@ -35,7 +34,7 @@ import { imagesOf, look, thingOf, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { NamespaceReason } from "./reasons.ts";
 
-type Outcome = StepOutcome<ChildReason<NamespaceReason>> | Refusal;
+type Outcome = StepOutcome<NamespaceReason> | Refusal;
 
 /** Number of images to delete in one pass: the mgr deletes them one after the other. */
 const atOnce = 50;

@@ -8,12 +8,12 @@ import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { byImageMetrics, byPoolName } from "./indexes.ts";
-import { blockPoolReasons } from "./reasons.ts";
+import { type BlockPoolReason, blockPoolReasons } from "./reasons.ts";
 import { reconcileBlockPool } from "./reconcile.ts";
 import { removeBlockPool } from "./remove.ts";
 
 /** CephBlockPool: a Ceph pool. */
-export const blockPoolKind = defineChildKind<CephBlockPool>({
+export const blockPoolKind = defineChildKind<CephBlockPool, BlockPoolReason>({
   kind: CephBlockPool,
   about:
     "A replicated or erasure coded Ceph pool, with its own CRUSH rule or erasure code profile, its settings, quotas, application and mirroring. " +

@@ -49,6 +49,7 @@ import { blocked, done, type StepOutcome } from "../../reconcile/pass/outcome.ts
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
+import type { BlockPoolReason } from "./reasons.ts";
 
 type World = ChildWorld<CephBlockPool>;
 
@@ -63,7 +64,10 @@ const placeOfPool = ({ object }: World) => ({ pool: poolNameOf(object), namespac
  * Enables or disables the mirroring of a pool that exists. Finds the fields of the status. Asks
  * Ceph nothing about a pool without mirroring.
  */
-export function ensureMirroring(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+export function ensureMirroring(
+  world: World,
+  act: Act,
+): Promise<StepResult<MirrorStatus, BlockPoolReason>> {
   const { object } = world;
   return withRefusals(async () => {
     if (object.spec.mirroring?.enabled !== true) return { outcome: await disable(world, act) };
@@ -83,7 +87,7 @@ export function ensureMirroring(world: World, act: Act): Promise<StepResult<Mirr
   });
 }
 
-async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus, BlockPoolReason>> {
   const { mirroring, statusCheck } = world.object.spec;
   const { mode = "image", peers, snapshotSchedules } = mirroring ?? {};
   const place = placeOfPool(world);
@@ -98,7 +102,7 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus>>
     info = await mirrorInfo(act.ceph, place);
   }
 
-  const parts: StepOutcome<string>[] = [];
+  const parts: StepOutcome<BlockPoolReason>[] = [];
   for (const name of peers?.secretNames ?? []) {
     const secret = await readPeerSecret(world, act, name, ["client_id"]);
     parts.push(
@@ -131,7 +135,7 @@ async function changeMode(
   act: Act,
   found: Pick<Mirrored, "place" | "info">,
   mode: Exclude<MirrorMode, "disabled">,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<BlockPoolReason>> {
   if (mode !== "init-only") return setMirrorMode(act.ceph, found.place, mode).then(() => done);
   if (found.info.remote_namespace === null)
     return mirroringRefused({ type: "needsCeph20", field: "mirroring.mode init-only" });
@@ -164,7 +168,7 @@ async function hasMirroredDefaultNamespace(
  * The token follows the key and the mons. It is valid for all pools, so the CephCluster gets it
  * too, under Rook's name.
  */
-async function ensureToken(world: World, act: Act): Promise<StepResult> {
+async function ensureToken(world: World, act: Act): Promise<StepResult<never, BlockPoolReason>> {
   const { object, namespace } = world;
   const entity = `client.${peerUser}`;
   const type = world.cluster.spec.security?.cephx?.rbdMirrorPeer?.keyType;
@@ -197,7 +201,7 @@ async function hasImages({ object }: World, { ceph }: Act): Promise<boolean> {
 }
 
 /** Changes nothing while that would stop the mirroring of a RADOS namespace or of an image. */
-async function disable(world: World, act: Act): Promise<StepOutcome<string>> {
+async function disable(world: World, act: Act): Promise<StepOutcome<BlockPoolReason>> {
   const { ceph } = act;
   const secret = await ownTokenSecret(world, act, tokenSecretOf(world.object));
   if (secret === undefined) return done;

@@ -1,6 +1,7 @@
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
 import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephBlockPool's conditions, in addition to those of every kind. */
@@ -22,3 +23,5 @@ export const blockPoolReasons = {
   },
   PoolEmpty: { meaning: "the pool contains no user data", helps: "–" },
 } as const satisfies Meanings;
+
+export type BlockPoolReason = ChildReason<keyof typeof blockPoolReasons>;

@@ -19,6 +19,7 @@ import { explainBlockPool } from "./explain.ts";
 import { byPoolName } from "./indexes.ts";
 import { ensureMirroring } from "./mirroring.ts";
 import { rbdStats } from "./rbd-stats.ts";
+import type { BlockPoolReason } from "./reasons.ts";
 
 type World = ChildWorld<CephBlockPool>;
 
@@ -28,7 +29,7 @@ type World = ChildWorld<CephBlockPool>;
 export async function reconcileBlockPool(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<BlockPoolReason>,
 ): Promise<OwnStatus<CephBlockPool>> {
   const { object } = world;
   if (!isDone(await run("pool name", () => checkPoolName(world, act)))) return {};

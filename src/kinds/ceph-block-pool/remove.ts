@@ -25,6 +25,7 @@ import { forgetPeers } from "./mirroring.ts";
 import { poolContents } from "./pool-contents.ts";
 import { servicesOn } from "./pool-services.ts";
 import { rbdStats } from "./rbd-stats.ts";
+import type { BlockPoolReason } from "./reasons.ts";
 
 /**
  * Removes the pool with its CRUSH rule and erasure code profile, unless the pool outlives the
@@ -33,7 +34,7 @@ import { rbdStats } from "./rbd-stats.ts";
 export async function removeBlockPool(
   world: ChildWorld<CephBlockPool>,
   act: Act,
-): Promise<StepOutcome<string> | Refusal> {
+): Promise<StepOutcome<BlockPoolReason> | Refusal> {
   const { object, namespace } = world;
   const { ceph, live } = act;
   const name = poolNameOf(object);

@@ -11,10 +11,10 @@ import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
 import { explainNotification } from "./explain.ts";
 import { findClusterNamespace } from "./observe.ts";
-import { notificationReasons } from "./reasons.ts";
+import { type NotificationReason, notificationReasons } from "./reasons.ts";
 import { reconcileNotification, removeFromBuckets } from "./reconcile.ts";
 
-const child = defineChildKind<CephBucketNotification>({
+const child = defineChildKind<CephBucketNotification, NotificationReason>({
   kind: CephBucketNotification,
   about:
     "A notification on the bucket of each ObjectBucketClaim in its namespace with the label `bucket-notification-<name>: <name>`. Removing the label, or deleting the object, removes it from the bucket. Other notifications of a bucket stay.",

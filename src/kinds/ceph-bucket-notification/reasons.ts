@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 
@@ -18,3 +19,5 @@ export const notificationReasons = {
     helps: "follow the message; the other claims get the notification",
   },
 } as const satisfies Meanings;
+
+export type NotificationReason = ChildReason<keyof typeof notificationReasons>;

@@ -15,9 +15,10 @@ import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
 import { ensureEntry, readEntries, removeEntries } from "./buckets.ts";
 import { explainNotification } from "./explain.ts";
 import { type Claim, observeClaims } from "./observe.ts";
+import type { NotificationReason } from "./reasons.ts";
 
 type World = ChildWorld<CephBucketNotification>;
-type Outcome = StepOutcome<string>;
+type Outcome = StepOutcome<NotificationReason>;
 
 /** What the buckets of labelled claims should have. */
 interface Target {
@@ -35,7 +36,7 @@ interface Target {
 export async function reconcileNotification(
   world: World,
   act: Act,
-  { run, report }: Steps,
+  { run, report }: Steps<NotificationReason>,
 ): Promise<object> {
   const { found: claims } = await run("claims", async () => ({
     outcome: done,
@@ -66,7 +67,7 @@ export async function removeFromBuckets(world: World, act: Act): Promise<Outcome
 async function findTarget(
   { object, namespace, name }: World,
   { kube, ceph }: Act,
-): Promise<StepResult<Target>> {
+): Promise<StepResult<Target, NotificationReason>> {
   const { spec } = object;
   const lacks = (type: "noTopic" | "topicNotReady") => ({
     outcome: waiting("TopicMissing", explainNotification(object, { type })),

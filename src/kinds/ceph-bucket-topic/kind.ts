@@ -6,12 +6,12 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerViewed } from "../../runtime/index.ts";
-import { topicReasons } from "./reasons.ts";
+import { type TopicReason, topicReasons } from "./reasons.ts";
 import { reconcileTopic } from "./reconcile.ts";
 import { removeBucketTopic, topicDependents } from "./remove.ts";
 
 /** CephBucketTopic: a destination for the notifications of buckets. */
-export const topicKind = defineChildKind<CephBucketTopic>({
+export const topicKind = defineChildKind<CephBucketTopic, TopicReason>({
   kind: CephBucketTopic,
   about:
     "A topic of the same name in the object store that the spec names; the object may be in any namespace. Its deletion waits for the CephBucketNotifications that name it, and then removes the topic with the notifications in its queue.",

@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 
@@ -19,3 +20,5 @@ export const topicReasons = {
     helps: "follow the message",
   },
 } as const satisfies Meanings;
+
+export type TopicReason = ChildReason<keyof typeof topicReasons>;

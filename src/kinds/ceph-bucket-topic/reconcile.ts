@@ -11,6 +11,7 @@ import { reachStore } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic, topicMark } from "../../rgw/topic-owner.ts";
 import { type Login, topicSettings } from "./build.ts";
 import { explainTopic, sayKeysOfCeph } from "./explain.ts";
+import type { TopicReason } from "./reasons.ts";
 
 type World = ChildWorld<CephBucketTopic>;
 
@@ -21,7 +22,7 @@ const cephSecretType = "kubernetes.io/rook";
 export async function reconcileTopic(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<TopicReason>,
 ): Promise<OwnStatus<CephBucketTopic>> {
   const { object } = world;
   if (!isDone(await run("topic name", () => checkTopicName(world, act)))) return {};
@@ -52,7 +53,7 @@ async function checkTopicName(
 async function readLogin(
   { object, namespace }: World,
   { kube }: Act,
-): Promise<StepResult<{ login?: Login } & OwnStatus<CephBucketTopic>>> {
+): Promise<StepResult<{ login?: Login } & OwnStatus<CephBucketTopic>, TopicReason>> {
   const { userSecretRef, passwordSecretRef } = object.spec.endpoint.kafka ?? {};
   if (userSecretRef === undefined || passwordSecretRef === undefined)
     return { outcome: done, found: {} };
@@ -82,7 +83,7 @@ async function ensureTopic(
   { ceph }: Act,
   gateway: Gateway,
   wanted: TopicSettings,
-): Promise<StepResult<string>> {
+): Promise<StepResult<string, TopicReason>> {
   const taken = {
     outcome: blocked("TopicTaken", explainTopic(name, { type: "otherOwner" }), recheck.refusal),
   };

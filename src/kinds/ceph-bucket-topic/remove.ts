@@ -8,6 +8,7 @@ import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { reachStoreIfAny } from "../../rgw/in-store.ts";
 import { findOwnTopic, olderTopic } from "../../rgw/topic-owner.ts";
+import type { TopicReason } from "./reasons.ts";
 
 type World = ChildWorld<CephBucketTopic>;
 
@@ -27,7 +28,7 @@ export async function topicDependents(
 export async function removeBucketTopic(
   { object, name }: World,
   act: Act,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<TopicReason>> {
   // this object has never had a topic, so it does not wait for the store
   if ((await olderTopic(act.live, object)) !== undefined) return done;
   const { outcome, found } = await reachStoreIfAny(act, storeOf(object));

@@ -2,12 +2,12 @@ import { CephClient } from "../../api/ceph-client/ceph-client.ts";
 import { clientProblems } from "../../api/ceph-client/problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
-import { clientReasons } from "./reasons.ts";
+import { type ClientReason, clientReasons } from "./reasons.ts";
 import { byUser, reconcileClient } from "./reconcile.ts";
 import { removeClient } from "./remove.ts";
 
 /** CephClient: a Ceph user with its key in a Secret. */
-export const clientKind = defineChildKind<CephClient>({
+export const clientKind = defineChildKind<CephClient, ClientReason>({
   kind: CephClient,
   about:
     "A Ceph user `client.<name>` with the capabilities in `caps`, and its key in the Secret `rook-ceph-client-<object's name>` (keys `<name>`, `userID`, `userKey`). Deleting it removes the user from Ceph, unless another CephClient manages the same user.",

@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephClient's conditions, in addition to those of every kind. */
@@ -20,3 +21,5 @@ export const clientReasons = {
     helps: "set `secretName` to another name",
   },
 } as const satisfies Meanings;
+
+export type ClientReason = ChildReason<keyof typeof clientReasons>;

@@ -27,6 +27,7 @@ import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.
 import { clientSecret, secretType } from "./build.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
+import type { ClientReason } from "./reasons.ts";
 
 type World = ChildWorld<CephClient>;
 
@@ -34,7 +35,7 @@ type World = ChildWorld<CephClient>;
 export async function reconcileClient(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<ClientReason>,
 ): Promise<OwnStatus<CephClient>> {
   const { object } = world;
   if (!isDone(await run("user name", () => checkUserName(world, act)))) return {};
@@ -189,7 +190,11 @@ async function rotatable(
 /**
  * Hands out the key. Secrets under former names stay, because applications may still mount them.
  */
-async function ensureSecret(world: World, act: Act, key: string): Promise<StepResult> {
+async function ensureSecret(
+  world: World,
+  act: Act,
+  key: string,
+): Promise<StepResult<never, ClientReason>> {
   const wanted = clientSecret(world.object, key);
   const former = (await ownSecrets(world, act)).flatMap(({ metadata: { name } }) =>
     name === wanted.name ? [] : [name],

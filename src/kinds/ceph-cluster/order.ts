@@ -1,10 +1,10 @@
 import type { Rotation } from "../../daemons/key-rotation.ts";
-import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
+import { isDone, type StepResult } from "../../runtime/index.ts";
 
 // Daemons restart in the order that Ceph's upgrades demand: mons, mgrs, OSDs, then all others.
 // These rules say whose turn it is.
 
-type Step<T = unknown> = Pick<StepResult<T>, "outcome" | "found">;
+type Step<T = unknown> = StepResult<T>;
 
 /** The steps that decide which keys the daemons get. */
 interface KeySteps {

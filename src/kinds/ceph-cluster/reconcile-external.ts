@@ -10,14 +10,14 @@ import type { OperatorDependencies } from "../../reconcile/dependencies.ts";
 import { checkClusterHealth } from "../../reconcile/health/step.ts";
 import { guarded } from "../../reconcile/pass/guarded.ts";
 import { recheck } from "../../reconcile/pass/outcome.ts";
-import { stepsOf } from "../../reconcile/pass/steps.ts";
+import { createCephStepRunner } from "../../reconcile/pass/steps.ts";
 import { checkHazards } from "./check-hazards.ts";
 import { ensureExternalCsi } from "./csi/step.ts";
 import { followMons } from "./external/follow-mons.ts";
 import { ensureExternalMetrics } from "./external/metrics.ts";
 import type { Observed } from "./observe.ts";
 import { blocked, done, type Outcome, waiting } from "./pass/outcome.ts";
-import type { EventReason } from "./pass/reasons.ts";
+import type { ConditionReason, EventReason } from "./pass/reasons.ts";
 import type { World } from "./pass/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
 
@@ -44,9 +44,13 @@ export async function reconcileExternal(
     ...observed.world,
     ceph: versions === undefined ? { status } : { status, versions },
   };
-  const { run, report, seen, results } = stepsOf<World, EventReason>(begun, act, {
-    patienceMs: deps.cephPatienceMs,
-  });
+  const { run, report, seen, results } = createCephStepRunner<ConditionReason, World, EventReason>(
+    begun,
+    act,
+    {
+      patienceMs: deps.cephPatienceMs,
+    },
+  );
 
   const mons = await run("mons", (world) => followMons(world, act, imported));
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));

@@ -4,11 +4,11 @@ import { Deployment, namespaceOf, Pod } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
 import { isOfDriver } from "./build.ts";
-import { cosiDriverReasons } from "./reasons.ts";
+import { type CosiDriverReason, cosiDriverReasons } from "./reasons.ts";
 import { reconcileDriver, stopDriver } from "./reconcile.ts";
 
 /** CephCOSIDriver: the Deployment of Ceph's driver for COSI. */
-export const cosiDriverKind = defineChildKind<CephCOSIDriver>({
+export const cosiDriverKind = defineChildKind<CephCOSIDriver, CosiDriverReason>({
   kind: CephCOSIDriver,
   about:
     "The Deployment of Ceph's COSI driver, with the object's name. One driver serves all object stores. It needs the service account of `manifests/cosi.yaml`, and COSI's own CRDs and controller. Ready means that its Pod runs.",

@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephCOSIDriver's conditions, in addition to those of every kind. */
@@ -12,3 +13,5 @@ export const cosiDriverReasons = {
     helps: "delete one of the two",
   },
 } as const satisfies Meanings;
+
+export type CosiDriverReason = ChildReason<keyof typeof cosiDriverReasons>;

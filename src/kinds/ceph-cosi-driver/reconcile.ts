@@ -10,6 +10,7 @@ import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
 import { driverDeployment, driverLabels, isOfDriver } from "./build.ts";
 import { explainDriver } from "./explain.ts";
+import type { CosiDriverReason } from "./reasons.ts";
 
 type World = ChildWorld<CephCOSIDriver>;
 
@@ -17,7 +18,7 @@ type World = ChildWorld<CephCOSIDriver>;
 export async function reconcileDriver(
   world: World,
   act: Act,
-  { run, report }: Steps,
+  { run, report }: Steps<CosiDriverReason>,
 ): Promise<object> {
   const { object } = world;
   const strategy = strategyOf(object);

@@ -3,12 +3,16 @@ import { podSettingsProblems } from "../../api/shared/daemon-problems.ts";
 import { Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
-import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
+import {
+  type MirrorDaemonReason,
+  mirrorDaemonReasons,
+  removeMirrors,
+} from "../../reconcile/daemons/mirror-daemons.ts";
 import { filesystemMirrors } from "./build.ts";
 import { reconcileFilesystemMirror } from "./reconcile.ts";
 
 /** CephFilesystemMirror: the cephfs-mirror daemon of a cluster. */
-export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror>({
+export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror, MirrorDaemonReason>({
   kind: CephFilesystemMirror,
   about:
     "The daemon that copies the snapshots of all mirrored file systems to their peers (Deployment `rook-ceph-fs-mirror`). Deleting it removes the daemon and its key; the copies and the peers stay.",

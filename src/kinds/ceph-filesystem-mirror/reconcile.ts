@@ -1,6 +1,10 @@
 import { CephFilesystemMirror } from "../../api/ceph-filesystem-mirror/ceph-filesystem-mirror.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
-import { checkOldestMirror, ensureMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
+import {
+  checkOldestMirror,
+  ensureMirrors,
+  type MirrorDaemonReason,
+} from "../../reconcile/daemons/mirror-daemons.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import type { Steps } from "../../reconcile/pass/steps.ts";
 import { filesystemMirrors } from "./build.ts";
@@ -9,11 +13,11 @@ import { filesystemMirrors } from "./build.ts";
 export async function reconcileFilesystemMirror(
   world: ChildWorld<CephFilesystemMirror>,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<MirrorDaemonReason>,
 ): Promise<OwnStatus<CephFilesystemMirror>> {
   const oldest = await run("other mirrors", () =>
     checkOldestMirror(world, act.kube, CephFilesystemMirror),
   );
-  await run("daemon", () => ensureMirrors(world, act, filesystemMirrors), { needs: oldest });
+  await run("daemon", () => ensureMirrors(world, act, filesystemMirrors), { needs: [oldest] });
   return {};
 }

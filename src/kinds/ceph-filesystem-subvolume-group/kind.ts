@@ -4,13 +4,13 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { done } from "../../reconcile/pass/outcome.ts";
 import { poolsOfGroup } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
-import { groupReasons } from "./reasons.ts";
+import { type GroupReason, groupReasons } from "./reasons.ts";
 import { reconcileGroup, referToGroup } from "./reconcile.ts";
 import { removeGroup } from "./remove.ts";
 import { groupTriggers } from "./triggers.ts";
 
 /** CephFilesystemSubVolumeGroup: a group of CephFS subvolumes. */
-export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup>({
+export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup, GroupReason>({
   kind: CephFilesystemSubVolumeGroup,
   about:
     'A group of subvolumes in the CephFS `filesystemName`, with its quota, data pool and MDS pinning, and a ClientProfile for CSI volumes in it. The operator adopts an existing group, such as `csi`. Deleting the object removes the group from the file system, except `csi`, which belongs to the CephFilesystem. The deletion waits while the group contains subvolumes. With the annotation `rook.io/force-deletion: "true"` the operator deletes them too, with their snapshots.',

@@ -1,5 +1,6 @@
 import { profileReasons } from "../../csi/configure/reasons.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephFilesystemSubVolumeGroup's conditions, in addition to those of every kind. */
@@ -38,4 +39,4 @@ export const groupReasons = {
   ...healthReasons,
 } as const satisfies Meanings;
 
-export type GroupReason = keyof typeof groupReasons;
+export type GroupReason = ChildReason<keyof typeof groupReasons>;

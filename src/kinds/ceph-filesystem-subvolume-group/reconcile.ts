@@ -44,7 +44,7 @@ type Result = StepResult<string, GroupReason>;
 export async function reconcileGroup(
   world: World,
   act: Act,
-  { run, report }: Steps,
+  { run, report }: Steps<GroupReason>,
 ): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
   const { object, namespace } = world;
   const clusterID = clusterIdOf(object);
@@ -72,7 +72,7 @@ export async function reconcileGroup(
 export async function referToGroup(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<GroupReason>,
 ): Promise<OwnStatus<CephFilesystemSubVolumeGroup>> {
   await run("client profile", () => ensureProfile(world, act));
   return { info: { clusterID: clusterIdOf(world.object) } };

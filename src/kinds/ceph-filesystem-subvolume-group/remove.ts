@@ -15,7 +15,6 @@ import {
   subvolumes,
 } from "../../ceph/commands/subvolume-groups.ts";
 import type { Permit } from "../../ceph/permit.ts";
-import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { isCreatedSince } from "../../reconcile/deletion/creation-time.ts";
 import {
   deletionOf,
@@ -38,7 +37,7 @@ import { fullNameOf, look, type View, type World } from "./observe.ts";
 import { removeProfile } from "./profile.ts";
 import type { GroupReason } from "./reasons.ts";
 
-type Outcome = StepOutcome<ChildReason<GroupReason>> | Refusal;
+type Outcome = StepOutcome<GroupReason> | Refusal;
 
 /** Number of subvolumes to delete in one pass: each one takes the mgr a moment. */
 const atOnce = 50;

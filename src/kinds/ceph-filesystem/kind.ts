@@ -7,13 +7,13 @@ import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daem
 import { mdsDaemons } from "./build.ts";
 import { mdsType } from "./daemon-type.ts";
 import { poolsInUse } from "./pools.ts";
-import { filesystemReasons } from "./reasons.ts";
+import { type FilesystemReason, filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
 import { filesystemDependents, removeFilesystemOf } from "./remove.ts";
 import { filesystemTriggers } from "./triggers.ts";
 
 /** CephFilesystem: a CephFS file system with its pools and MDSs. */
-export const filesystemKind = defineChildKind<CephFilesystem>({
+export const filesystemKind = defineChildKind<CephFilesystem, FilesystemReason>({
   kind: CephFilesystem,
   about:
     'A CephFS file system with its pools `<name>-metadata`, `<name>-data0` …, its MDSs (Deployments `rook-ceph-mds-<name>-a` …, as many as `activeCount`, twice as many with `activeStandby`), and the subvolume group `csi`. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. An object without `dataPools` adopts an existing file system, which stays too. The deletion waits while the file system has CephFilesystemSubVolumeGroups, subvolumes or files; with the annotation `rook.io/force-deletion: "true"` subvolumes and files do not block it.',

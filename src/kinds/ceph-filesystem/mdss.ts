@@ -17,13 +17,18 @@ import { explainLoan, explainLostStandbys, explainMdsHold } from "./explain.ts";
 import { needsSuccessor } from "./loans.ts";
 import { ensureSettings, leftSettings } from "./mds-settings.ts";
 import type { View, World } from "./observe.ts";
+import type { FilesystemReason } from "./reasons.ts";
 import { awayStandbys } from "./standbys.ts";
 
 /**
  * Creates and updates the MDSs; done once each one is up to date, and is listed by Ceph or is a
  * standby that has served and cannot run.
  */
-export async function ensureMdss(world: World, act: Act, view: View): Promise<StepResult> {
+export async function ensureMdss(
+  world: World,
+  act: Act,
+  view: View,
+): Promise<StepResult<never, FilesystemReason>> {
   const { object } = world;
   const config = await configDump(act.ceph);
   // a lent MDS may return to its borrower with the new release

@@ -60,6 +60,7 @@ import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import type { World } from "./observe.ts";
 import { keepsNoSnapshot, otherRetention, planRetention, planSchedules } from "./plan-snapshots.ts";
+import type { FilesystemReason } from "./reasons.ts";
 
 /**
  * The user with which a peer writes to the file system. Ceph cannot remove a peer whose user has a
@@ -76,7 +77,7 @@ export function ensureMirroring(
   world: World,
   act: Act,
   filesystem: Filesystem,
-): Promise<StepResult<MirrorStatus>> {
+): Promise<StepResult<MirrorStatus, FilesystemReason>> {
   const { object } = world;
   return withRefusals(async () => {
     if (object.spec.mirroring?.enabled !== true)
@@ -100,7 +101,7 @@ export function ensureMirroring(
     const { isOn, everyMs } = statusCheckOf(object.spec.statusCheck);
     // while the mgr waits for a silent peer, its module answers nothing else
     const isAsked = isOn && parts.every(({ state }) => state !== "waiting");
-    const outcome = everyMs === undefined ? done : doneFor<string>(everyMs);
+    const outcome = everyMs === undefined ? done : doneFor<never>(everyMs);
     const found = isAsked
       ? { mirroringStatus: await daemonsStatus(world, act), ...snapshots.found }
       : undefined;
@@ -135,8 +136,11 @@ async function endMirroring(
 }
 
 /** Undefined once the mgr runs the modules. */
-async function ensureModules(world: World, act: Act): Promise<StepOutcome<string> | undefined> {
-  const outcomes: StepOutcome<string>[] = [];
+async function ensureModules(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<FilesystemReason> | undefined> {
+  const outcomes: StepOutcome<FilesystemReason>[] = [];
   for (const module of wantedSnapshots(world.object).length === 0
     ? ["mirroring"]
     : ["mirroring", "snap_schedule"]) {
@@ -150,7 +154,7 @@ async function ensureModules(world: World, act: Act): Promise<StepOutcome<string
 }
 
 /** The token follows the key and the mons. */
-async function ensureToken(world: World, act: Act): Promise<StepOutcome<string>> {
+async function ensureToken(world: World, act: Act): Promise<StepOutcome<FilesystemReason>> {
   const { name } = world;
   const address = await ownAddress(world, act);
   const { entity: user, key } = await ensurePeerUser(world, act);
@@ -181,7 +185,7 @@ async function ensurePeer(
   world: World,
   act: Act,
   secretName: string,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<FilesystemReason>> {
   const { ceph } = act;
   const { name } = world;
   const secret = await readPeerSecret(world, act, secretName, ["filesystem", "user", "site_name"]);
@@ -189,7 +193,7 @@ async function ensurePeer(
   const { fsid, filesystem, user, site_name, mon_host, key } = secret.fields;
   if (fsid === world.ceph.status.fsid && filesystem === name)
     return unusableSecret(secretName, { type: "ownToken" });
-  let outdated: StepOutcome<string> | undefined;
+  let outdated: StepOutcome<FilesystemReason> | undefined;
   const add = async () => {
     // this also waits for an earlier import, so that imports do not pile up in the mgr
     const peers = Object.entries(await fsPeers(ceph, name));
@@ -212,12 +216,15 @@ async function ensurePeer(
  * Gives each directory in the spec its schedules, and its periods of retention. Other directories
  * and other periods stay.
  */
-async function ensureSnapshots(world: World, act: Act): Promise<StepResult<MirrorStatus>> {
+async function ensureSnapshots(
+  world: World,
+  act: Act,
+): Promise<StepResult<MirrorStatus, FilesystemReason>> {
   const { object, name } = world;
   const { ceph } = act;
   const snapshotSchedules: object[] = [];
   const remarks: string[] = [];
-  let outcome: StepOutcome<string> = done;
+  let outcome: StepOutcome<FilesystemReason> = done;
   for (const wanted of wantedSnapshots(object)) {
     const found = await snapSchedules(ceph, name, wanted.path);
     const changes = planSchedules(wanted, found);
@@ -247,7 +254,7 @@ async function ensureRetention(
   act: Act,
   wanted: WantedSnapshots,
   found: readonly SnapSchedule[],
-): Promise<StepResult> {
+): Promise<StepResult<never, FilesystemReason>> {
   const { path, retention = {} } = wanted;
   const other = otherRetention(wanted, found);
   const fact = other && ({ type: "otherRetention", filesystem: name, path, ...other } as const);

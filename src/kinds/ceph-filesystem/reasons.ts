@@ -1,6 +1,7 @@
 import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { poolReasons } from "../../pools/reasons.ts";
 import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephFilesystem's conditions, in addition to those of every kind. */
@@ -75,4 +76,4 @@ export const filesystemReasons = {
   ...handOutReasons,
 } as const satisfies Meanings;
 
-export type FilesystemReason = keyof typeof filesystemReasons;
+export type FilesystemReason = ChildReason<keyof typeof filesystemReasons>;

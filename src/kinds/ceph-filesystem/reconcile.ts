@@ -14,6 +14,7 @@ import { ensureMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
 import { ensurePools } from "./pools.ts";
 import { activeOf, ensureRanks } from "./ranks.ts";
+import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved } from "./removal-mark.ts";
 import { awayStandbys } from "./standbys.ts";
 import { removeSurplus } from "./surplus.ts";
@@ -28,7 +29,7 @@ type Status = OwnStatus<CephFilesystem>;
 export async function reconcileFilesystem(
   world: World,
   act: Act,
-  { run, report }: Steps,
+  { run, report }: Steps<FilesystemReason>,
 ): Promise<Status> {
   const { object } = world;
   const view = await look(world, act);
@@ -50,7 +51,7 @@ export async function reconcileFilesystem(
   const mdss = await run("mdss", async () =>
     wouldBeTaken ? { outcome: done } : ensureMdss(world, act, view),
   );
-  const pools = await run("pools", () => ensurePools(world, act, view), { before: mdss });
+  const pools = await run("pools", () => ensurePools(world, act, view), { reportBefore: mdss });
   const filesystem = pools.found?.changed ?? view.filesystem;
   if (filesystem === undefined) return {};
   await run("ranks", () => ensureRanks(world, act, filesystem, { ...view, away: away.length }));

@@ -20,7 +20,6 @@ import { failureOf } from "../../ceph/or-undefined.ts";
 import { volumesOf } from "../../csi/observe/volumes.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
-import type { ChildReason } from "../../reconcile/child-kind.ts";
 import { type Created, createdPools } from "../../reconcile/deletion/creation-time.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import {
@@ -44,7 +43,7 @@ import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved, markRemoval } from "./removal-mark.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
 
-type Outcome = StepOutcome<ChildReason<FilesystemReason>> | Refusal;
+type Outcome = StepOutcome<FilesystemReason> | Refusal;
 
 /**
  * What needs the MDSs, also if the file system is preserved: its CephFilesystemSubVolumeGroups, the

@@ -6,12 +6,12 @@ import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daem
 import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { nfsServers } from "./build.ts";
 import { nfsType } from "./daemon-type.ts";
-import { nfsReasons } from "./reasons.ts";
+import { type NfsReason, nfsReasons } from "./reasons.ts";
 import { reconcileNfs } from "./reconcile.ts";
 import { forgetServer } from "./shared-objects.ts";
 
 /** CephNFS: a cluster of NFS servers. */
-export const nfsKind = defineChildKind<CephNFS>({
+export const nfsKind = defineChildKind<CephNFS, NfsReason>({
   kind: CephNFS,
   about:
     "NFS servers (Deployments and Services `rook-ceph-nfs-<name>-a` …, as many as `server.active`), which serve the exports that `ceph nfs export` creates. Deleting it removes the servers and their keys. The pool `.nfs` and the exports stay, and a CephNFS with the same name serves them again.",

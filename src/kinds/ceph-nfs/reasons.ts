@@ -1,5 +1,6 @@
 import { removalReasons } from "../../reconcile/daemons/remove-daemons.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephNFS's conditions, in addition to those of every kind. */
@@ -32,4 +33,4 @@ export const nfsReasons = {
   ...healthReasons,
 } as const satisfies Meanings;
 
-export type NfsReason = keyof typeof nfsReasons;
+export type NfsReason = ChildReason<keyof typeof nfsReasons>;

@@ -10,6 +10,7 @@ import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
 import { nfsServers, nfsService } from "./build.ts";
 import { explainNfs } from "./explain.ts";
+import type { NfsReason } from "./reasons.ts";
 import { ensureSharedObjects, forgetServer, type World } from "./shared-objects.ts";
 
 /**
@@ -19,7 +20,7 @@ import { ensureSharedObjects, forgetServer, type World } from "./shared-objects.
 export async function reconcileNfs(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<NfsReason>,
 ): Promise<OwnStatus<CephNFS>> {
   const { object, name } = world;
   const servers = nfsServers(name);
@@ -38,7 +39,7 @@ export async function reconcileNfs(
 }
 
 /** Servers serve their exports without the module, so Ready does not wait for it. */
-async function ensureModule(world: World, act: Act): Promise<StepResult> {
+async function ensureModule(world: World, act: Act): Promise<StepResult<never, NfsReason>> {
   const module = await ensureMgrModule(world, act, "nfs");
   return {
     outcome: done,

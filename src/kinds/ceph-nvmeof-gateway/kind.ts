@@ -5,11 +5,11 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads } from "../../reconcile/daemons/child-daemons.ts";
 import { removeDaemons } from "../../reconcile/daemons/remove-daemons.ts";
 import { gateways } from "./build.ts";
-import { nvmeofReasons } from "./reasons.ts";
+import { type NvmeofReason, nvmeofReasons } from "./reasons.ts";
 import { forgetGateway, reconcileNvmeof } from "./reconcile.ts";
 
 /** CephNVMeOFGateway: a group of NVMe-oF gateways. */
-export const nvmeofKind = defineChildKind<CephNVMeOFGateway>({
+export const nvmeofKind = defineChildKind<CephNVMeOFGateway, NvmeofReason>({
   kind: CephNVMeOFGateway,
   about:
     "A group of NVMe-oF gateways (Deployments and Services `rook-ceph-nvmeof-<name>-a` …, as many as `instances`), each with its key and its entry in the mons. Deleting it removes all of that; the subsystems in its pool and the images stay. The gateway's program has never run in the tests.",

@@ -1,5 +1,6 @@
 import { removalReasons } from "../../reconcile/daemons/remove-daemons.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 
 /** Reasons of a CephNVMeOFGateway's conditions, in addition to those of every kind. */
@@ -36,4 +37,4 @@ export const nvmeofReasons = {
   ...healthReasons,
 } as const satisfies Meanings;
 
-export type NvmeofReason = keyof typeof nvmeofReasons;
+export type NvmeofReason = ChildReason<keyof typeof nvmeofReasons>;

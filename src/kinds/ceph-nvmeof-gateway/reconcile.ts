@@ -37,13 +37,13 @@ const groupOf = ({ object }: World) => ({ pool: poolOf(object), group: object.sp
 export async function reconcileNvmeof(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<NvmeofReason>,
 ): Promise<OwnStatus<CephNVMeOFGateway>> {
   const { object } = world;
   const { found: known } = await run("group", () => observeGroup(world, act));
   const { found: inputs } = await run("configuration", () => readInputs(world, act));
   if (known !== undefined && inputs !== undefined) {
-    const daemons: ChildDaemons<CephNVMeOFGateway> = {
+    const daemons: ChildDaemons<CephNVMeOFGateway, NvmeofReason> = {
       ...gateways,
       deployment: (context, of, id, { label }) =>
         gatewayDeployment(context, of, id, { ...inputs, image: { image: inputs.image, label } }),
@@ -71,7 +71,7 @@ function knownGateways(world: World, { ceph }: Act): Promise<readonly string[] |
 async function observeGroup(
   world: World,
   act: Act,
-): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[]>> {
+): Promise<StepOutcome<NvmeofReason> | StepResult<readonly string[], NvmeofReason>> {
   const found = await knownGateways(world, act);
   if (found === undefined) return blocked("CephTooOld", explainNvmeof({ type: "cephTooOld" }));
   const pool = poolOf(world.object);
@@ -84,7 +84,7 @@ async function observeGroup(
 async function readInputs(
   { object, namespace }: World,
   { kube, ceph }: Act,
-): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs>> {
+): Promise<StepOutcome<NvmeofReason> | StepResult<GatewayInputs, NvmeofReason>> {
   const lacks = (fact: NvmeofFact) =>
     blocked("GatewayNotConfigured", explainNvmeof(fact), recheck.repair);
   const { configMapRef: configMap } = object.spec;

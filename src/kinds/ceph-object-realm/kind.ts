@@ -6,12 +6,12 @@ import { namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { triggerMapped } from "../../runtime/index.ts";
-import { realmReasons } from "./reasons.ts";
+import { type RealmReason, realmReasons } from "./reasons.ts";
 import { reconcileRealm } from "./reconcile.ts";
 import { realmDependents, removeRealm } from "./remove.ts";
 
 /** CephObjectRealm: a realm of RGW, created here or pulled from another cluster. */
-export const realmKind = defineChildKind<CephObjectRealm>({
+export const realmKind = defineChildKind<CephObjectRealm, RealmReason>({
   kind: CephObjectRealm,
   about:
     "A realm of RGW, with the keys of its system user in the Secret `<name>-keys`. With `pull.endpoint` the operator copies the realm from another cluster instead, and the user provides that Secret. Deleting the object removes the realm from this cluster, unless a preserved zone still belongs to it.",

@@ -1,4 +1,5 @@
 import { poolReasons } from "../../pools/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { pullReasons } from "../../rgw/multisite-reasons.ts";
 
@@ -15,3 +16,5 @@ export const realmReasons = {
   },
   ...poolReasons,
 } as const satisfies Meanings;
+
+export type RealmReason = ChildReason<keyof typeof realmReasons>;

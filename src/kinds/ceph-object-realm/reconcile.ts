@@ -14,6 +14,7 @@ import { whyNotDefault } from "../../rgw/default-realm.ts";
 import type { PullReason } from "../../rgw/multisite-reasons.ts";
 import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";
 import { realmKeysSecret } from "./build.ts";
+import type { RealmReason } from "./reasons.ts";
 import { ensureRootPool } from "./root-pool.ts";
 
 type World = ChildWorld<CephObjectRealm>;
@@ -22,7 +23,11 @@ type World = ChildWorld<CephObjectRealm>;
  * Runs all steps in order: the pool for the configuration, the realm, its keys, and the default
  * realm.
  */
-export async function reconcileRealm(world: World, act: Act, { run }: Steps): Promise<object> {
+export async function reconcileRealm(
+  world: World,
+  act: Act,
+  { run }: Steps<RealmReason>,
+): Promise<object> {
   const url = pullEndpointOf(world.object);
   if (!isDone(await run("root pool", () => ensureRootPool(world, act)))) return {};
   if (
@@ -86,7 +91,10 @@ function newKeys({ random }: Act): SystemKeys {
   return { access_key: hex(10).toUpperCase(), secret_key: hex(20) };
 }
 
-async function makeDefault({ name, object }: World, { ceph, kube }: Act): Promise<StepResult> {
+async function makeDefault(
+  { name, object }: World,
+  { ceph, kube }: Act,
+): Promise<StepResult<never, RealmReason>> {
   const why = await whyNotDefault(kube, object);
   if (why !== undefined) return { outcome: done, remarks: [why] };
   if ((await listRealms(ceph)).default_info !== (await getRealm(ceph, name))?.id)

@@ -7,6 +7,7 @@ import type { StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { removeRealmOf } from "../../rgw/remove-realm.ts";
 import { removeRootPool, rootStateOf } from "../../rgw/zone-pools.ts";
+import type { RealmReason } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectRealm>;
 
@@ -26,7 +27,7 @@ export async function realmDependents(
  * Removes the realm unless a zone of this cluster needs it, and then `.rgw.root` unless anything
  * does.
  */
-export async function removeRealm(world: World, act: Act): Promise<StepOutcome<string>> {
+export async function removeRealm(world: World, act: Act): Promise<StepOutcome<RealmReason>> {
   if ((await rootStateOf(poolPassOf(world, act))) !== "empty") await removeRealmOf(world, act);
   return removeRootPool(world, act);
 }

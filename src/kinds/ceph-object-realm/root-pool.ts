@@ -10,13 +10,17 @@ import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { explainRealm } from "./explain.ts";
+import type { RealmReason } from "./reasons.ts";
 
 /**
  * Creates `.rgw.root` if it is missing; done once it serves. radosgw-admin would create it with
  * Ceph's defaults, which a small cluster cannot fulfill. A realm has no settings for it, so it
  * takes those of a zone, else of the first pool that serves, and never changes them.
  */
-export async function ensureRootPool(world: ChildWorld, act: Act): Promise<StepOutcome<string>> {
+export async function ensureRootPool(
+  world: ChildWorld,
+  act: Act,
+): Promise<StepOutcome<RealmReason>> {
   const { cluster, namespace } = world;
   const pass = poolPassOf(world, act);
   const pools = await poolDetails(act.ceph);

@@ -6,7 +6,7 @@ import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-objec
 import { isDnsSubdomain, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
-import { storeAccountReasons } from "./reasons.ts";
+import { type StoreAccountReason, storeAccountReasons } from "./reasons.ts";
 import { reconcileAccount } from "./reconcile.ts";
 import { removeStoreAccount } from "./remove.ts";
 
@@ -14,7 +14,7 @@ import { removeStoreAccount } from "./remove.ts";
  * CephObjectStoreAccount: an account of an object store, with the keys of its root user in a
  * Secret.
  */
-export const storeAccountKind = defineChildKind<CephObjectStoreAccount>({
+export const storeAccountKind = defineChildKind<CephObjectStoreAccount, StoreAccountReason>({
   kind: CephObjectStoreAccount,
   about:
     "An account of an object store, and the keys of its root user in the Secret `rook-ceph-object-root-user-<name>`. Deleting it removes both once the account has no other user and no bucket.",

@@ -1,4 +1,5 @@
 import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 import { purgeReasons } from "../../rgw/purge.ts";
@@ -24,3 +25,5 @@ export const storeAccountReasons = {
   ...purgeReasons,
   ...handOutReasons,
 } as const satisfies Meanings;
+
+export type StoreAccountReason = ChildReason<keyof typeof storeAccountReasons>;

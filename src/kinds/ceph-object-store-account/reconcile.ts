@@ -19,6 +19,7 @@ import { adoptionMark, ownerMark } from "../../rgw/owner-mark.ts";
 import { ensureRgwUser, labelValue, userSecret } from "../../rgw/store-users.ts";
 import { type AccountFact, explainAccount } from "./explain.ts";
 import { observeAccount, type SeenAccount } from "./observe.ts";
+import type { StoreAccountReason } from "./reasons.ts";
 import { removeRootUser } from "./remove.ts";
 
 type World = ChildWorld<CephObjectStoreAccount>;
@@ -27,7 +28,7 @@ type World = ChildWorld<CephObjectStoreAccount>;
 export async function reconcileAccount(
   world: World,
   act: Act,
-  { run, hold }: HoldingSteps,
+  { run, hold }: HoldingSteps<StoreAccountReason>,
 ): Promise<OwnStatus<CephObjectStoreAccount>> {
   const { object, namespace } = world;
   const { found: reached } = await run("store", () =>
@@ -61,7 +62,7 @@ async function admit(
   { object, namespace }: World,
   { kube, ceph }: Act,
   gateway: Gateway,
-): Promise<StepResult<SeenAccount>> {
+): Promise<StepResult<SeenAccount, StoreAccountReason>> {
   const id = accountIdOf(object);
   const found = await unlessRefused(observeAccount(ceph, gateway, object), "AccessDenied");
   if (found === undefined)
@@ -107,7 +108,7 @@ async function ensureAccount(
   { ceph }: Act,
   gateway: Gateway,
   { account, isOwn }: SeenAccount,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreAccountReason>> {
   const wanted = {
     id: accountIdOf(object),
     name: object.spec.name ?? name,
@@ -131,7 +132,7 @@ async function ensureRootUser(
   act: Act,
   { store, gateway }: ReachedStore,
   seen: SeenAccount,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreAccountReason>> {
   const { object, name, namespace, owner } = world;
   const displayName = object.spec.rootUser?.displayName ?? `root-${name}`.slice(0, 64);
   const mark = seen.isOwn || seen.account === undefined ? undefined : adoptionMark(object);

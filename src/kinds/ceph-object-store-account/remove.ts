@@ -23,6 +23,7 @@ import { deleteUnlessLocked, lockedBuckets } from "../../rgw/locked-buckets.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
 import { explainAccount } from "./explain.ts";
 import { observeAccount } from "./observe.ts";
+import type { StoreAccountReason } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectStoreAccount>;
 
@@ -30,7 +31,10 @@ type World = ChildWorld<CephObjectStoreAccount>;
  * Removes the root user and the account; before them, if the deletion is forced, its buckets. Of
  * another's account, only the root user.
  */
-export function removeStoreAccount(world: World, act: Act): Promise<StepOutcome<string>> {
+export function removeStoreAccount(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<StoreAccountReason>> {
   const store = { namespace: world.namespace, name: world.object.spec.store };
   return removeFromStore(act, store, (reached) => removeOwnAccount(world, act, reached));
 }
@@ -39,7 +43,7 @@ async function removeOwnAccount(
   world: World,
   act: Act,
   reached: ReachedStore,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreAccountReason>> {
   const { gateway } = reached;
   const { object, owner } = world;
   const seen = await observeAccount(act.ceph, gateway, object);

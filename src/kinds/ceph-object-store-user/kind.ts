@@ -8,12 +8,12 @@ import { type KubeObject, namespaceOf, Secret } from "../../kube/index.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { storeTriggers } from "../../rgw/in-store.ts";
 import { triggerViewed } from "../../runtime/index.ts";
-import { storeUserReasons } from "./reasons.ts";
+import { type StoreUserReason, storeUserReasons } from "./reasons.ts";
 import { reconcileStoreUser } from "./reconcile.ts";
 import { removeStoreUser } from "./remove.ts";
 
 /** CephObjectStoreUser: a user of an object store, with its keys in a Secret. */
-export const storeUserKind = defineChildKind<CephObjectStoreUser>({
+export const storeUserKind = defineChildKind<CephObjectStoreUser, StoreUserReason>({
   kind: CephObjectStoreUser,
   about:
     "A user of an object store, and its keys in the Secret `rook-ceph-object-user-<store>-<name>` (keys `AccessKey`, `SecretKey`, `Endpoint`). Deleting it removes the user once it owns no bucket, unless the user existed before the object.",

@@ -1,4 +1,5 @@
 import { handOutReasons } from "../../reconcile/hand-out.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 
@@ -28,3 +29,5 @@ export const storeUserReasons = {
   },
   ...handOutReasons,
 } as const satisfies Meanings;
+
+export type StoreUserReason = ChildReason<keyof typeof storeUserReasons>;

@@ -51,6 +51,7 @@ import {
 import { capabilityChanges, wantedUser } from "./decide.ts";
 import { explainStoreUser, type StoreUserFact } from "./explain.ts";
 import { observeUser, type SeenUser } from "./observe.ts";
+import type { StoreUserReason } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectStoreUser>;
 
@@ -58,7 +59,7 @@ type World = ChildWorld<CephObjectStoreUser>;
 export async function reconcileStoreUser(
   world: World,
   act: Act,
-  { run, hold }: HoldingSteps,
+  { run, hold }: HoldingSteps<StoreUserReason>,
 ): Promise<OwnStatus<CephObjectStoreUser>> {
   const { object, name, namespace } = world;
   const { found: reached } = await run("store", () => reachStore(act.kube, storeOfUser(object)));
@@ -139,7 +140,7 @@ async function admit(
   { kube, ceph }: Act,
   { store, gateway }: ReachedStore,
   seen: SeenUser,
-): Promise<StepResult<{ readonly id: string | undefined }>> {
+): Promise<StepResult<{ readonly id: string | undefined }, StoreUserReason>> {
   if (!allowsUsersIn(store, namespace)) {
     const fact = {
       type: "namespaceNotAllowed",
@@ -179,7 +180,9 @@ async function admit(
 }
 
 /** Turns the refusals that a user can mend into an outcome. */
-async function orRefused<T>(step: () => Promise<StepResult<T>>): Promise<StepResult<T>> {
+async function orRefused<T>(
+  step: () => Promise<StepResult<T, StoreUserReason>>,
+): Promise<StepResult<T, StoreUserReason>> {
   try {
     return await step();
   } catch (error) {
@@ -197,7 +200,7 @@ async function ensureCapabilities(
   { ceph }: Act,
   gateway: Gateway,
   user: RgwUser,
-): Promise<StepResult> {
+): Promise<StepResult<never, StoreUserReason>> {
   const changes = capabilityChanges(object, user);
   for (const change of ["rm", "add"] as const)
     if (changes[change] !== "") await changeCaps(ceph, gateway, name, change, changes[change]);
@@ -214,7 +217,7 @@ async function ensurePlacement(
   { ceph, live }: Act,
   gateway: Gateway,
   user: RgwUser,
-): Promise<StepResult<Readonly<Record<string, string>>>> {
+): Promise<StepResult<Readonly<Record<string, string>>, StoreUserReason>> {
   const infoOf = (
     defaultPlacement: string | undefined,
     defaultStorageClass: string | undefined,
@@ -263,7 +266,7 @@ async function ensureGivenKeys(
   act: Act,
   reached: ReachedStore,
   user: RgwUser,
-): Promise<StepResult<GivenKeys>> {
+): Promise<StepResult<GivenKeys, StoreUserReason>> {
   const secrets = createSecretReader(act.kube, namespace, "KeysMissing");
   const read = async (ref: { name?: string | undefined; key: string } | undefined) =>
     ref === undefined
@@ -311,7 +314,7 @@ async function removeOtherKeys(
   act: Act,
   reached: ReachedStore,
   { user, given }: { readonly user: RgwUser; readonly given: GivenKeys },
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreUserReason>> {
   const keys = keysOf(user).filter(
     ({ accessKey }) => !given.keys.some((each) => each.accessKey === accessKey),
   );

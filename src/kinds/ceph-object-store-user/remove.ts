@@ -9,12 +9,13 @@ import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { type ReachedStore, removeFromStore } from "../../rgw/in-store.ts";
 import { bucketsOf } from "../../rgw/store-users.ts";
 import { observeUser } from "./observe.ts";
+import type { StoreUserReason } from "./reasons.ts";
 
 /** Removes the user from its store, if it was created for this object and owns no bucket. */
 export function removeStoreUser(
   world: ChildWorld<CephObjectStoreUser>,
   act: Act,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreUserReason>> {
   return removeFromStore(act, storeOfUser(world.object), (reached) =>
     removeOwnUser(world, act, reached),
   );
@@ -24,7 +25,7 @@ async function removeOwnUser(
   world: ChildWorld<CephObjectStoreUser>,
   act: Act,
   reached: ReachedStore,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreUserReason>> {
   const { object, name } = world;
   const { user, tenure } = await observeUser(world, { ...act, kube: act.live }, reached);
   if (user === undefined) return done;

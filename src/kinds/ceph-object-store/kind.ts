@@ -14,12 +14,12 @@ import { triggerViewed } from "../../runtime/index.ts";
 import { rgwType } from "./daemon-type.ts";
 import { unusedTransitPaths } from "./flags.ts";
 import { wantedRgws } from "./observe.ts";
-import { objectStoreReasons } from "./reasons.ts";
+import { objectStoreReasons, type StoreReason } from "./reasons.ts";
 import { reconcileStore } from "./reconcile.ts";
 import { removeStore, storeDependents } from "./remove.ts";
 
 /** CephObjectStore: an object store for S3 and Swift, with its pools and RGWs. */
-export const objectStoreKind = defineChildKind<CephObjectStore>({
+export const objectStoreKind = defineChildKind<CephObjectStore, StoreReason>({
   kind: CephObjectStore,
   about:
     'An object store with its pools `<name>.rgw.…`, a realm, zonegroup and zone of its name, its RGWs (Deployment `rook-ceph-rgw-<name>-a`) and their Service `rook-ceph-rgw-<name>`. It is Ready once the RGWs have answered an S3 request through the Service. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. The deletion waits while the store has CephObjectStoreUsers, CephObjectStoreAccounts, bound ObjectBucketClaims or buckets; with the annotation `rook.io/force-deletion: "true"` claims and buckets do not block it.',

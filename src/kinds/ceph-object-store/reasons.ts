@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { commitReasons } from "../../rgw/multisite-reasons.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
@@ -67,4 +68,4 @@ export const objectStoreReasons = {
   ...zonePoolReasons,
 } as const satisfies Meanings;
 
-export type StoreReason = keyof typeof objectStoreReasons;
+export type StoreReason = ChildReason<keyof typeof objectStoreReasons>;

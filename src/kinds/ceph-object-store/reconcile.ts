@@ -59,7 +59,7 @@ import { ensureAdminUser, ensureDashboardUser } from "./users.ts";
 export async function reconcileStore(
   world: World,
   act: Act,
-  steps: Steps,
+  steps: Steps<StoreReason>,
 ): Promise<OwnStatus<CephObjectStore>> {
   const { object } = world;
   const { run, report } = steps;
@@ -123,7 +123,7 @@ interface Rgws {
   readonly image: CephImage | undefined;
 }
 
-async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws>> {
+async function observeRgws(world: World, act: Act): Promise<StepResult<Rgws, StoreReason>> {
   const { object, name } = world;
   const [seen, zone] = await Promise.all([
     observeDaemons(world, act, rgwDaemons),
@@ -187,7 +187,7 @@ function ensureRgws(
 async function ensureZone(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<StoreReason>,
   { admin, isNew }: { readonly admin: AdminOps | undefined; readonly isNew: boolean },
 ): Promise<ReadySite | undefined> {
   const joined = joinedZoneOf(world.object);

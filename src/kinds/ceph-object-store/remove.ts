@@ -73,6 +73,7 @@ import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
 import { attempt, type World } from "./observe.ts";
 import { ownOptions } from "./options.ts";
+import type { StoreReason } from "./reasons.ts";
 import { isOfOthers, type ZoneState, zoneStateOf } from "./site.ts";
 import { dashboardOptions, isByRealm } from "./users.ts";
 
@@ -244,7 +245,10 @@ async function ownershipInCeph(
 }
 
 /** Removes the RGWs, and then the store's zone, pools and realm, unless they are to stay. */
-export async function removeStore(world: World, act: Act): Promise<StepOutcome<string> | Refusal> {
+export async function removeStore(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<StoreReason> | Refusal> {
   const { object, namespace, name } = world;
   const { ceph, live, kube } = act;
   if (isExternal(object)) return (await waitForClients(world, live)) ?? done;
@@ -305,7 +309,7 @@ async function removeData(
   act: Act,
   permit: Permission,
   state: ZoneState,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<StoreReason>> {
   const { object } = world;
   const site = ownSiteOf(object);
   if (state.type === "there") {

@@ -4,12 +4,12 @@ import { CephObjectZoneGroup } from "../../api/ceph-object-zone-group/ceph-objec
 import { referenceProblems } from "../../api/shared/reference-problems.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
-import { zoneGroupReasons } from "./reasons.ts";
+import { type ZoneGroupReason, zoneGroupReasons } from "./reasons.ts";
 import { reconcileZoneGroup } from "./reconcile.ts";
 import { removeZoneGroup, zoneGroupDependents } from "./remove.ts";
 
 /** CephObjectZoneGroup: the zones of a realm that replicate each other's objects. */
-export const zoneGroupKind = defineChildKind<CephObjectZoneGroup>({
+export const zoneGroupKind = defineChildKind<CephObjectZoneGroup, ZoneGroupReason>({
   kind: CephObjectZoneGroup,
   about:
     "A zonegroup in the realm `realm`. The first one of a realm becomes its master. In a pulled realm, an object with the name of an existing zonegroup refers to that one. Deleting the object removes the zonegroup only if it has no zone left, in any cluster.",

@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
 
@@ -11,3 +12,5 @@ export const zoneGroupReasons = {
   },
   ...pullReasons,
 } as const satisfies Meanings;
+
+export type ZoneGroupReason = ChildReason<keyof typeof zoneGroupReasons>;

@@ -18,13 +18,17 @@ import { earlierMaster } from "../../rgw/joined-site.ts";
 import { pullAgain } from "../../rgw/realm-keys.ts";
 import { hasRootPool } from "../../rgw/zone-pools.ts";
 import { explainNoMaster, explainOtherRealm } from "./explain.ts";
-import type { zoneGroupReasons } from "./reasons.ts";
+import type { ZoneGroupReason, zoneGroupReasons } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectZoneGroup>;
 type Outcome = StepOutcome<keyof typeof zoneGroupReasons>;
 
 /** Runs the only step. The zonegroup enters the realm's period with its first zone. */
-export async function reconcileZoneGroup(world: World, act: Act, { run }: Steps): Promise<object> {
+export async function reconcileZoneGroup(
+  world: World,
+  act: Act,
+  { run }: Steps<ZoneGroupReason>,
+): Promise<object> {
   await run("zonegroup", () => ensureZoneGroup(world, act));
   return {};
 }

@@ -15,6 +15,7 @@ import {
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { rootStateOf } from "../../rgw/zone-pools.ts";
+import type { ZoneGroupReason } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectZoneGroup>;
 
@@ -34,7 +35,10 @@ export async function zoneGroupDependents(
  * Removes the zonegroup if it is empty. The buckets of a preserved zone contain its id, and zones
  * of other clusters still use it.
  */
-export async function removeZoneGroup(world: World, act: Act): Promise<StepOutcome<string>> {
+export async function removeZoneGroup(
+  world: World,
+  act: Act,
+): Promise<StepOutcome<ZoneGroupReason>> {
   const { name, object } = world;
   const { ceph } = act;
   const site = { realm: object.spec.realm, zonegroup: name };

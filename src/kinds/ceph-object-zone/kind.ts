@@ -13,12 +13,12 @@ import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { triggerNeighbors } from "../../rgw/joined-site.ts";
 import { poolsOfZone } from "../../rgw/zone-pools.ts";
 import { triggerMapped, triggerViewed } from "../../runtime/index.ts";
-import { zoneReasons } from "./reasons.ts";
+import { type ZoneReason, zoneReasons } from "./reasons.ts";
 import { reconcileZone } from "./reconcile.ts";
 import { removeZone, zoneDependents } from "./remove.ts";
 
 /** CephObjectZone: the pools of one cluster with a copy of a zonegroup's objects. */
-export const zoneKind = defineChildKind<CephObjectZone>({
+export const zoneKind = defineChildKind<CephObjectZone, ZoneReason>({
   kind: CephObjectZone,
   about:
     'A zone in the zonegroup `zoneGroup`, with its pools. The first zone of a zonegroup becomes its master. Its endpoints are `customEndpoints`, else those of the CephObjectStores that name it. Its deletion waits for these stores. Then the zone leaves the realm, which needs a gateway of the master zone unless the object has the annotation `rook.io/force-deletion: "true"`. With `preservePoolsOnDelete`, the default, its pools stay, and a master zone stays entirely. Without it, the buckets of a master zone block the deletion unless it has that annotation.',

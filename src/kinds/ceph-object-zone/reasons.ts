@@ -1,3 +1,4 @@
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { commitReasons, pullReasons, siteReasons } from "../../rgw/multisite-reasons.ts";
 import { zonePoolReasons } from "../../rgw/reasons.ts";
@@ -20,4 +21,4 @@ export const zoneReasons = {
   ...zonePoolReasons,
 } as const satisfies Meanings;
 
-export type ZoneReason = keyof typeof zoneReasons;
+export type ZoneReason = ChildReason<keyof typeof zoneReasons>;

@@ -50,7 +50,11 @@ type Member = ZoneView & { readonly zone: RgwZone };
  * Runs all steps in order: the site, the pools, the zone, the period with the zone's endpoints, and
  * the system user.
  */
-export async function reconcileZone(world: World, act: Act, { run }: Steps): Promise<object> {
+export async function reconcileZone(
+  world: World,
+  act: Act,
+  { run }: Steps<ZoneReason>,
+): Promise<object> {
   const { found: start } = await run("site", () => findPlace(world, act));
   if (start === undefined) return {};
   const { place, view, endpoints } = start;

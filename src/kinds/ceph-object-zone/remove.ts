@@ -57,9 +57,10 @@ import { leadsRealm, nameConflict } from "./decide.ts";
 import { explainStuck, explainZone, rootUnreadable } from "./explain.ts";
 import { observeMaster, observeZone, type ZoneView } from "./observe.ts";
 import { catchUp, committing, type Place } from "./period.ts";
+import type { ZoneReason } from "./reasons.ts";
 
 type World = ChildWorld<CephObjectZone>;
-type Outcome = StepOutcome<string>;
+type Outcome = StepOutcome<ZoneReason>;
 
 function keepsData({ spec }: CephObjectZone): boolean {
   return (

@@ -1,20 +1,20 @@
 import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { countProblems, podSettingsProblems } from "../../api/shared/daemon-problems.ts";
 import { Secret } from "../../kube/index.ts";
-import { mirroringReasons } from "../../pools/mirroring/reasons.ts";
 import { defineChildKind } from "../../reconcile/child-kind.ts";
 import { daemonReads, wantedDaemonsOf } from "../../reconcile/daemons/child-daemons.ts";
-import { mirrorDaemonReasons, removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
+import { removeMirrors } from "../../reconcile/daemons/mirror-daemons.ts";
 import { rbdMirrors } from "./build.ts";
+import { type RbdMirrorReason, rbdMirrorReasons } from "./reasons.ts";
 import { reconcileRbdMirror } from "./reconcile.ts";
 
 /** CephRBDMirror: the rbd-mirror daemons of a cluster. */
-export const rbdMirrorKind = defineChildKind<CephRBDMirror>({
+export const rbdMirrorKind = defineChildKind<CephRBDMirror, RbdMirrorReason>({
   kind: CephRBDMirror,
   about:
     "The daemons that copy the images of all mirrored pools from their peers (Deployments `rook-ceph-rbd-mirror-a` …, as many as `count`). Deleting it removes the daemons and their keys; the images and the peers stay.",
   crd: async () => (await import("../../api/ceph-rbd-mirror/schema.ts")).rbdMirrorCrd,
-  reasons: { ...mirrorDaemonReasons, ...mirroringReasons },
+  reasons: rbdMirrorReasons,
   isDependent: true,
   daemonTypes: [rbdMirrors.type],
   wantedDaemons: wantedDaemonsOf(rbdMirrors),

@@ -11,6 +11,7 @@ import { recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { rbdMirrors } from "./build.ts";
+import type { RbdMirrorReason } from "./reasons.ts";
 
 type World = ChildWorld<CephRBDMirror>;
 
@@ -18,7 +19,7 @@ type World = ChildWorld<CephRBDMirror>;
 export async function reconcileRbdMirror(
   world: World,
   act: Act,
-  { run }: Steps,
+  { run }: Steps<RbdMirrorReason>,
 ): Promise<OwnStatus<CephRBDMirror>> {
   if (!isDone(await run("other mirrors", () => checkOldestMirror(world, act.kube, CephRBDMirror))))
     return {};
@@ -36,7 +37,7 @@ async function ensurePeerOfPool(
   world: World,
   act: Act,
   name: string,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<RbdMirrorReason>> {
   const secret = await readPeerSecret(world, act, name, ["client_id"]);
   if (!("token" in secret)) return secret;
   const pool = secret.valueOf("pool");

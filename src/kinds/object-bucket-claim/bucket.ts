@@ -22,6 +22,7 @@ import { ensureLifecycle, type SettingOutcome } from "./lifecycle.ts";
 import { markOfClaimUser } from "./ownership.ts";
 import { keepingAccess, type Policy, policyIn } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
+import type { ClaimReason } from "./reasons.ts";
 
 /** The gateway for requests of S3 as this user; undefined if it has no key. */
 export function asUser(gateway: Gateway, user: RgwUser | undefined): Gateway | undefined {
@@ -53,7 +54,7 @@ export function createOwnBucket(
   owner: Gateway,
   bucket: string,
   config: ClaimConfig,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   return orRefused(
     "bucket",
     createBucket(ceph, owner, bucket, {

@@ -17,6 +17,7 @@ import { explainHandOver } from "../../rgw/owner-mark.ts";
 import { hasKeys, isReservedUser } from "../../rgw/store-users.ts";
 import { type ClaimFact, explainClaim } from "./explain.ts";
 import { isLeftTo, isOfNamespace, isOwnUser, owns } from "./ownership.ts";
+import type { ClaimReason } from "./reasons.ts";
 import type { Source } from "./source.ts";
 
 /** The user whose keys a claim gets, and what exists of it and of the bucket. */
@@ -35,7 +36,7 @@ export interface Choice {
 
 type Asked = ReachedStore & { readonly source: Source; readonly config: ClaimConfig };
 
-const refuse = (reason: string, fact: ClaimFact) =>
+const refuse = (reason: ClaimReason, fact: ClaimFact) =>
   blocked(reason, explainClaim(fact), recheck.repair);
 
 /**
@@ -47,7 +48,7 @@ export async function chooseUser(
   claim: ObjectBucketClaim,
   act: Act,
   asked: Asked,
-): Promise<StepResult<Choice>> {
+): Promise<StepResult<Choice, ClaimReason>> {
   const { source, config, store, gateway } = asked;
   const { bound, isShared } = source;
   if (bound === undefined && store.metadata.deletionTimestamp !== undefined)
@@ -102,7 +103,7 @@ function refuseOwner(
   user: RgwUser | undefined,
   { gateway }: Asked,
   isInTenant: boolean,
-): StepOutcome<string> | undefined {
+): StepOutcome<ClaimReason> | undefined {
   if (user === undefined)
     return waiting(
       "OwnerUnusable",
@@ -121,7 +122,7 @@ function refuseOwner(
 function refuseBucket(
   bucket: RgwBucket | undefined,
   { source, gateway }: Asked,
-): StepOutcome<string> | undefined {
+): StepOutcome<ClaimReason> | undefined {
   const { bound, isShared, bucket: name } = source;
   if (bucket !== undefined) {
     const isReplaced = isShared && (bound?.bucketId ?? bucket.marker) !== bucket.marker;
@@ -150,7 +151,7 @@ async function inherit(
   act: Act,
   { gateway }: Asked,
   bucket: RgwBucket,
-): Promise<StepResult<Choice> | undefined> {
+): Promise<StepResult<Choice, ClaimReason> | undefined> {
   const uid = bucket.owner;
   const user = await getUser(act.ceph, gateway, uid);
   if (user === undefined || !isOfNamespace(claim, user)) return undefined;

@@ -4,6 +4,7 @@ import { leaveOrWait, type Refusal } from "../../reconcile/deletion/gate.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
 import { isAtRest, type StorePass, sampleMs } from "../../rgw/purge.ts";
 import { explainClaim } from "./explain.ts";
+import type { ClaimReason } from "./reasons.ts";
 import type { Bound } from "./source.ts";
 import { hasUploadsStopped, resumeUploads } from "./uploads.ts";
 
@@ -22,7 +23,7 @@ export async function keepBucket(
   pass: StorePass,
   kept: KeptBucket,
   refusal: Refusal,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const { act, gateway } = pass;
   const { bound, bucket, own } = kept;
   if (!mayHaveGotPurge(pass, kept)) return leaveOrWait(act, refusal);

@@ -20,7 +20,7 @@ import { storeTriggers } from "../../rgw/in-store.ts";
 import { poolsOfStore } from "../../rgw/zone-pools.ts";
 import { triggerMapped, triggerOwner } from "../../runtime/index.ts";
 import { explainClaim } from "./explain.ts";
-import { claimReasons } from "./reasons.ts";
+import { type ClaimReason, claimReasons } from "./reasons.ts";
 import { reconcileClaim } from "./reconcile.ts";
 import { releaseClaim, releaseHandouts, removeClaim } from "./remove.ts";
 import { copyRetainOfClass } from "./retain.ts";
@@ -100,7 +100,7 @@ async function workInCluster(
   const allowed = deps.claimFields ?? usualClaimFields;
   const ignored = ignoredFields(object, { allowed, wasBound: source.bound?.wasBound === true });
   const ofConfig = await configProblems(object, allowed, ignored);
-  return workOnChild<ObjectBucketClaim>(
+  return workOnChild<ObjectBucketClaim, ClaimReason>(
     {
       kind: ObjectBucketClaim,
       clusterNamespace: () => source.store.namespace,

@@ -7,6 +7,7 @@ import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcil
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { explainClaim } from "./explain.ts";
 import { keepsLonger, meaningOf, partsOf, treeKey } from "./lifecycle-rules.ts";
+import type { ClaimReason } from "./reasons.ts";
 
 type Clients = Pick<Act, "ceph" | "record">;
 
@@ -16,7 +17,7 @@ interface Bucket {
 }
 
 /** The outcome for a setting of a bucket, which may stay as it is with a warning. */
-export type SettingOutcome = StepOutcome<string> & { readonly warning?: string };
+export type SettingOutcome = StepOutcome<ClaimReason> & { readonly warning?: string };
 
 /**
  * Gives the bucket of `owner` the valid lifecycle in `json`, or none if that is undefined. RGW
@@ -67,7 +68,7 @@ export async function beginLifecycleEdit(
   act: Clients,
   { name: bucket, owner }: Bucket,
   json: string,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const wanted = await rulesIn(json);
   const shown = await getLifecycle(act.ceph, owner, bucket);
   if (!keepsLonger(shown, wanted)) return done;

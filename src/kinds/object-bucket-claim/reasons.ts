@@ -1,5 +1,6 @@
 import { handOutReasons } from "../../reconcile/hand-out.ts";
 import { healthReasons } from "../../reconcile/health/reasons.ts";
+import type { ChildReason } from "../../reconcile/status/common-reasons.ts";
 import type { Meanings } from "../../reconcile/status/meanings.ts";
 import { storeReasons } from "../../rgw/find-gateway.ts";
 import { purgeReasons } from "../../rgw/purge.ts";
@@ -36,3 +37,5 @@ export const claimReasons = {
   ...handOutReasons,
   ...healthReasons,
 } as const satisfies Meanings;
+
+export type ClaimReason = ChildReason<keyof typeof claimReasons>;

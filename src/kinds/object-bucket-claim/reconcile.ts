@@ -47,6 +47,7 @@ import { beginLifecycleEdit } from "./lifecycle.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withHoldsDenied, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
 import { wantedQuota } from "./quota.ts";
+import type { ClaimReason } from "./reasons.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
 import { ensureVersioningAndLock } from "./versioning.ts";
@@ -67,7 +68,7 @@ interface Known extends Choice, ReachedStore {
 export async function reconcileClaim(
   world: World,
   act: Act,
-  { run, report, hold }: HoldingSteps<ObjectBucketClaim>,
+  { run, report, hold }: HoldingSteps<ClaimReason, ObjectBucketClaim>,
   { source, ignored }: { readonly source: Source; readonly ignored: readonly ClaimField[] },
 ): Promise<void> {
   const { object: claim, name } = world;
@@ -183,7 +184,7 @@ function notOwn(
 async function borrowUser(
   { ceph }: Act,
   { claim, uid, user, source, gateway }: Known,
-): Promise<StepResult> {
+): Promise<StepResult<never, ClaimReason>> {
   if (user !== undefined) await markAsFound(ceph, gateway, user, claim);
   return {
     outcome: done,
@@ -201,7 +202,7 @@ async function borrowUser(
  * Creates or updates the claim's own user, which can own no bucket but the claim's. Any other user
  * stays as it is.
  */
-async function ensureUser(act: Act, known: Known): Promise<StepResult<RgwUser>> {
+async function ensureUser(act: Act, known: Known): Promise<StepResult<RgwUser, ClaimReason>> {
   const { claim, uid, user, tenure, source, config, gateway } = known;
   if (tenure !== "own") {
     if (asUser(gateway, user) !== undefined)
@@ -252,11 +253,15 @@ interface Opened {
 }
 
 /** Creates the bucket, or gives it to a new `bucketOwner`. */
-async function ensureBucket(act: Act, known: Known, user: RgwUser): Promise<StepResult<Opened>> {
+async function ensureBucket(
+  act: Act,
+  known: Known,
+  user: RgwUser,
+): Promise<StepResult<Opened, ClaimReason>> {
   const { uid, bucket, tenure, source, config, gateway } = known;
   const owner = asUser(gateway, user);
   if (owner === undefined) return { outcome: notYet };
-  let outcome: StepOutcome<string> = done;
+  let outcome: StepOutcome<ClaimReason> = done;
   if (bucket === undefined) outcome = await createOwnBucket(act.ceph, owner, source.bucket, config);
   else if (source.bound !== undefined && !owns(user, bucket))
     outcome = await moveBucket(act, known, source.bound, bucket);
@@ -283,7 +288,7 @@ async function moveBucket(
   known: Known,
   bound: Bound,
   bucket: RgwBucket,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const { claim, uid, former, source, gateway } = known;
   const path = bucketPath(source.bucket, uid);
   const back = bound.isGenerated
@@ -314,7 +319,7 @@ async function ensureAccess(
   act: Act,
   { uid, bucket, source, config, gateway }: Known,
   user: RgwUser,
-): Promise<StepResult<Opened>> {
+): Promise<StepResult<Opened, ClaimReason>> {
   const found = { bucketId: bucket?.marker, own: undefined };
   const former = source.bound?.user ?? uid;
   // RGW counts objects against the quota of the bucket's owner
@@ -361,7 +366,7 @@ async function updateRecord(
     readonly wanted: ObjectBucket;
     readonly own: OwnBucket | undefined;
   },
-): Promise<StepResult<Stored<ObjectBucket>>> {
+): Promise<StepResult<Stored<ObjectBucket>, ClaimReason>> {
   const { kube } = act;
   const { claim, uid, former, source, config } = known;
   if (source.bound?.isGenerated === true && source.bound.user !== uid && former !== undefined)
@@ -375,7 +380,7 @@ async function updateRecord(
     await changePolicy(act, own.owner, own.name, (policy) => withNewOwner(policy, own.name, uid));
   const before = configOf(record.spec.endpoint?.additionalConfig);
   const removed = fieldsIn(before).filter((field) => config[field] === undefined);
-  const outcomes: StepOutcome<string>[] =
+  const outcomes: StepOutcome<ClaimReason>[] =
     own === undefined ? [] : await ensureSettings(act, own, config, removed);
   const { bucketLifecycle } = config;
   const isEdited = bucketLifecycle !== before.bucketLifecycle || source.bound?.wasBound !== true;

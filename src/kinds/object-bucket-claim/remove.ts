@@ -43,6 +43,7 @@ import { explainClaim } from "./explain.ts";
 import { keepBucket } from "./keep-bucket.ts";
 import { type BoundBucket, isOwnUser, ownershipOfBucket } from "./ownership.ts";
 import { withoutAccess } from "./policy.ts";
+import type { ClaimReason } from "./reasons.ts";
 import type { Bound, Source } from "./source.ts";
 import { mayUpload, resumeUploads, stopUploads } from "./uploads.ts";
 import { withKnownLock } from "./versioning.ts";
@@ -53,7 +54,7 @@ export async function removeClaim(
   act: Act,
   source: Source,
   bound: Bound,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const claim = world.object;
   const { outcome, found: reached } = await reachStoreIfAny(act, source.store);
   if (reached === undefined) return outcome;
@@ -96,7 +97,7 @@ async function deleteBucket(
   act: Act,
   reached: ReachedStore,
   found: BoundBucket,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const claim = world.object;
   const { source, bound, user } = found;
   const isRequested = source.reclaimPolicy === "Delete";

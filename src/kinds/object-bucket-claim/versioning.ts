@@ -14,6 +14,7 @@ import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/o
 import { isDone } from "../../reconcile/pass/steps.ts";
 import { type OwnBucket, orRefused } from "./bucket.ts";
 import { type ClaimFact, explainClaim } from "./explain.ts";
+import type { ClaimReason } from "./reasons.ts";
 
 /**
  * Gives the bucket the versioning and the object lock of a valid `config`. A setting whose key is
@@ -23,7 +24,7 @@ export async function ensureVersioningAndLock(
   ceph: Ceph,
   bucket: OwnBucket,
   { bucketVersioning, bucketObjectLock }: ClaimConfig,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   // RGW adds object lock only to a bucket with versioning
   const outcome =
     bucketVersioning === undefined
@@ -38,7 +39,7 @@ async function ensureVersioning(
   ceph: Ceph,
   { name, owner }: OwnBucket,
   wanted: string,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   if ((await getVersioning(ceph, owner, name)) === wanted) return done;
   const change = setVersioning(ceph, owner, name, wanted);
   return orInvalidState(change, { type: "versioningLocked", bucket: name });
@@ -48,7 +49,7 @@ async function ensureLock(
   ceph: Ceph,
   { name, owner }: OwnBucket,
   wanted: DefaultRetention,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   if (isDeepStrictEqual(await getObjectLock(ceph, owner, name), wanted)) return done;
   const change = setObjectLock(ceph, owner, name, wanted);
   return orInvalidState(change, { type: "lockTooLate", bucket: name });
@@ -58,7 +59,7 @@ async function ensureLock(
 async function orInvalidState(
   change: Promise<void>,
   fact: ClaimFact,
-): Promise<StepOutcome<string>> {
+): Promise<StepOutcome<ClaimReason>> {
   const changed = change.then(() => done);
   const outcome = await unlessRefused(changed, "InvalidBucketState");
   return outcome ?? blocked("BucketRefused", explainClaim(fact), recheck.repair);

@@ -48,7 +48,9 @@ export const mirroringRefused = (fact: MirroringFact): StepOutcome<"MirroringRef
   blocked("MirroringRefused", explainMirroring(fact), recheck.repair);
 
 /** Runs a step of mirroring, and turns Ceph's refusals into its outcome. */
-export async function withRefusals<T>(step: () => Promise<StepResult<T>>): Promise<StepResult<T>> {
+export async function withRefusals<T, R extends string>(
+  step: () => Promise<StepResult<T, R>>,
+): Promise<StepResult<T, R | "ConfiguringMirroring" | "MirroringRefused">> {
   try {
     return await step();
   } catch (error) {
@@ -140,7 +142,7 @@ export async function scheduleAndReport(
   world: ChildWorld,
   { ceph }: Act,
   mirrored: Mirrored,
-): Promise<StepResult<MirrorStatus>> {
+): Promise<StepResult<MirrorStatus, "ConfiguringMirroring">> {
   const { place, info, schedules: wanted } = mirrored;
   const { isOn, everyMs } = statusCheckOf(mirrored.statusCheck);
   if (wanted === undefined && !isOn) return { outcome: done };

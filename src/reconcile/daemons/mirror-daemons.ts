@@ -8,6 +8,7 @@ import { Deployment, deleteStored, isOwnedBy, isSameJson, type Kind } from "../.
 import { olderOf } from "../older-of.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
+import type { ChildReason } from "../status/common-reasons.ts";
 import type { Meanings } from "../status/meanings.ts";
 import { type ChildDaemons, observeDaemons } from "./child-daemons.ts";
 import { ensureDaemons } from "./ensure-daemons.ts";
@@ -40,10 +41,10 @@ export const mirrorDaemonReasons = {
   ...removalReasons,
 } as const satisfies Meanings;
 
-type Reason = keyof typeof mirrorDaemonReasons;
+export type MirrorDaemonReason = ChildReason<keyof typeof mirrorDaemonReasons>;
 
 /** The daemons of a mirror kind. */
-export type Mirrors<T extends Mirror> = ChildDaemons<T, Reason> & MirrorProgram;
+export type Mirrors<T extends Mirror> = ChildDaemons<T, MirrorDaemonReason> & MirrorProgram;
 
 /** Completes the description of a mirror kind's daemons. */
 export function mirrorDaemons<T extends Mirror>(
@@ -69,7 +70,7 @@ export async function checkOldestMirror<T extends Mirror>(
   { object, namespace }: ChildWorld<T>,
   reader: Act["live"],
   kind: Kind<T>,
-): Promise<StepOutcome<Reason>> {
+): Promise<StepOutcome<MirrorDaemonReason>> {
   const older = olderOf(object, await reader.list(kind, { namespace }), () => "")?.metadata.name;
   if (older === undefined) return done;
   return blocked(
@@ -86,8 +87,8 @@ export async function checkOldestMirror<T extends Mirror>(
 export async function ensureMirrors<T extends Mirror>(
   world: ChildWorld<T>,
   act: Act,
-  daemons: ChildDaemons<T, Reason>,
-): Promise<StepOutcome<Reason | "StepFailed">> {
+  daemons: ChildDaemons<T, MirrorDaemonReason>,
+): Promise<StepOutcome<MirrorDaemonReason | "StepFailed">> {
   const { namespace, owner } = world;
   const seen = await observeDaemons(world, act, daemons);
   const outdated = seen.own.find((found) => {
@@ -114,7 +115,7 @@ export async function removeMirrors<T extends Mirror>(
   world: ChildWorld<T>,
   act: Act,
   daemons: ChildDaemons<T>,
-): Promise<StepOutcome<Reason>> {
+): Promise<StepOutcome<MirrorDaemonReason>> {
   return (await checkOldestMirror(world, act.live, daemons.kind)).state === "done"
     ? removeDaemons(world, act, daemons)
     : done;

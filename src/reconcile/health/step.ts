@@ -16,7 +16,8 @@ import { type Fault, healthFaults } from "./faults.ts";
 import { type HealthFacts, observeHealth } from "./observe.ts";
 import type { HealthReason } from "./reasons.ts";
 
-type Result = StepResult<never, HealthReason>;
+/** A quota has its cause in a pool, so a CephCluster never reports it. */
+type ClusterReason = Exclude<HealthReason, "PoolQuotaReached">;
 
 /**
  * The last step of a CephCluster; it only reports. Only a fault that stops the clients of all pools
@@ -24,7 +25,10 @@ type Result = StepResult<never, HealthReason>;
  * that are inactive while its own OSDs are down, because scripts wait for it before they reboot a
  * node. What has its cause in a pool is left to that pool's object.
  */
-export async function checkClusterHealth(world: World, { ceph }: Act): Promise<Result> {
+export async function checkClusterHealth(
+  world: World,
+  { ceph }: Act,
+): Promise<StepResult<never, ClusterReason>> {
   if (world.ceph === undefined) return { outcome: done };
   const isOwn = !isExternal(world.cluster);
   const seen = await observeHealth(ceph, world.ceph.status, world.now);
@@ -35,7 +39,12 @@ export async function checkClusterHealth(world: World, { ceph }: Act): Promise<R
   );
   const endsReady = ({ isClusterWide, code }: Fault) =>
     isClusterWide || (code === "inactive" && isOwn);
-  return resultOf(faults, world, { facts, endsReady, warnsOf: ["unfound", "nearlyFull"] });
+  return resultOf(faults, world, {
+    facts,
+    reasons: clusterReasons,
+    endsReady,
+    warnsOf: ["unfound", "nearlyFull"],
+  });
 }
 
 /**
@@ -49,7 +58,7 @@ export async function checkPoolsHealth(
     poolsOf,
     earlier,
   }: { readonly poolsOf: PoolsOf; readonly earlier: readonly StepOutcome<string>[] },
-): Promise<Result> {
+): Promise<StepResult<never, HealthReason>> {
   const facts = world.ceph && (await observeHealth(ceph, world.ceph.status, world.now));
   if (facts?.osdMap === undefined) return { outcome: doneWith(facts) };
   const lacksDomains = earlier.some(
@@ -61,23 +70,28 @@ export async function checkPoolsHealth(
   const faults = healthFaults(facts, await poolsOf(facts.osdMap.pools)).filter(
     (fault) => !isExplained(fault),
   );
-  return resultOf(faults, world, { facts, endsReady: () => true, warnsOf: ["unfound"] });
+  return resultOf(faults, world, {
+    facts,
+    reasons: poolReasons,
+    endsReady: () => true,
+    warnsOf: ["unfound"],
+  });
 }
 
 type PoolsOf = (all: readonly PoolDetail[]) => readonly string[] | Promise<readonly string[]>;
 
-const reasons: Readonly<Partial<Record<Fault["code"], HealthReason>>> = {
+const clusterReasons = {
   paused: "ClientsPaused",
   inactive: "PlacementGroupsInactive",
   osdsFull: "OSDsFull",
-  quotaReached: "PoolQuotaReached",
-};
+} as const;
+const poolReasons = { ...clusterReasons, quotaReached: "PoolQuotaReached" } as const;
 
 /**
  * A silent mgr stops no client, so it takes Ready from no object; but the question is asked again
  * soon.
  */
-function doneWith(facts?: HealthFacts): StepOutcome<HealthReason> {
+function doneWith(facts?: HealthFacts): StepOutcome<"PlacementGroupsInactive"> {
   if (facts?.isUnknown) return pgsUnknown();
   return facts?.lacksPgs ? doneFor(recheck.slowWork) : done;
 }
@@ -88,17 +102,18 @@ export function pgsUnknown(): StepOutcome<"PlacementGroupsInactive"> {
 }
 
 /** How a kind judges faults. */
-interface Judging {
+interface Judging<R> {
   readonly facts: HealthFacts;
+  readonly reasons: Readonly<Partial<Record<Fault["code"], R>>>;
   readonly endsReady: (fault: Fault) => boolean;
   readonly warnsOf: readonly Fault["code"][];
 }
 
-function resultOf(
+function resultOf<R extends HealthReason>(
   faults: readonly Fault[],
   { cluster }: World,
-  { facts, endsReady, warnsOf }: Judging,
-): Result {
+  { facts, reasons, endsReady, warnsOf }: Judging<R>,
+): StepResult<never, R | "PlacementGroupsInactive"> {
   const harms = faults.flatMap((fault) => {
     const reason = reasons[fault.code];
     if (reason === undefined) return [];
@@ -114,7 +129,7 @@ function resultOf(
         : blocked(reason, message, recheck.repair),
     );
   const [outcome = doneWith(facts)] = parts;
-  const say = (codes: Judging["warnsOf"]) =>
+  const say = (codes: typeof warnsOf) =>
     faults.filter(({ code }) => codes.includes(code)).map((fault) => formatFault(fault, cluster));
   return {
     outcome,

@@ -1,16 +1,14 @@
-/** Result of a step after it did everything possible now; `R` are the reasons of its kind. */
-export type StepOutcome<R extends string> =
-  /** The step's part of the spec is fulfilled. */
-  | { state: "done"; recheckAfterMs?: number }
-  /**
-   * An earlier step is not finished; its outcome contains the message. `otherwise` is reported if
-   * no step has one.
-   */
-  | { state: "notYet"; otherwise?: { reason: R; message: string }; isUnsure?: true }
-  /** Something is still missing, and will appear without user action. */
-  | { state: "waiting"; reason: R; message: string; recheckAfterMs?: number; isUnsure?: true }
-  /** A user has to act; the message says how. */
-  | { state: "blocked"; reason: R; message: string; recheckAfterMs?: number };
+import type { StepOutcome as Outcome } from "../../runtime/index.ts";
+
+export { blocked, done, waiting } from "../../runtime/index.ts";
+
+/** The runtime's outcome of a step, with what only this operator reports; `R` are its reasons. */
+export type StepOutcome<R extends string> = Outcome<R> & {
+  /** For `notYet`: reported if no step has a message. */
+  otherwise?: { reason: R; message: string };
+  /** See `unsure`. */
+  isUnsure?: true;
+};
 
 /**
  * The values for `recheckAfterMs`, by what the next pass waits for. A watch event or the kind's
@@ -34,26 +32,11 @@ export const recheck = {
   refusal: 30_000,
 } as const;
 
-export const done = { state: "done" } as const;
 /** Done for now, but this step must run again, because no watch reports what it waits for. */
 export function doneFor<R extends string>(recheckAfterMs: number): StepOutcome<R> {
   return { state: "done", recheckAfterMs };
 }
 export const notYet = { state: "notYet" } as const;
-
-/** A wait; `recheckAfterMs` is needed only if no watch reports its end. */
-export function waiting<R extends string>(
-  reason: R,
-  message: string,
-  recheckAfterMs?: number,
-): StepOutcome<R> {
-  return {
-    state: "waiting",
-    reason,
-    message,
-    ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }),
-  };
-}
 
 /**
  * Marks a wait that shows no fault: the step cannot see its part now, as during a failover of the
@@ -63,22 +46,6 @@ export function unsure<R extends string>(outcome: StepOutcome<R>): StepOutcome<R
   return outcome.state === "waiting" || outcome.state === "notYet"
     ? { ...outcome, isUnsure: true }
     : outcome;
-}
-
-/**
- * A problem that a user has to fix; `recheckAfterMs` is needed only if no watch reports the fix.
- */
-export function blocked<R extends string>(
-  reason: R,
-  message: string,
-  recheckAfterMs?: number,
-): StepOutcome<R> {
-  return {
-    state: "blocked",
-    reason,
-    message,
-    ...(recheckAfterMs === undefined ? {} : { recheckAfterMs }),
-  };
 }
 
 /**

@@ -5,24 +5,31 @@ import { orUndefined } from "../../ceph/or-undefined.ts";
 import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
 import { type HazardFacts } from "../../hazards/hazard.ts";
 import { missingRight, requestedDelayMs } from "../../kube/index.ts";
+import {
+  createStepRunner,
+  type StepResult as Result,
+  type StepRunner,
+} from "../../runtime/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
 import type { Harm, KindEvent, PassResult } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
 
+export { isDone } from "../../runtime/index.ts";
+
 /**
- * The result of a step: its progress, what it found for later steps, and more messages. `R` and
- * `Own` are its kind's reasons and events.
+ * The runtime's result of a step, with more messages. `R` and `Own` are its kind's reasons and
+ * events.
  */
-export interface StepResult<T = never, R extends string = string, Own extends string = never> {
+export interface StepResult<T = never, R extends string = never, Own extends string = never>
+  extends Result<T, R> {
   readonly outcome: StepOutcome<R>;
   /**
    * For a step over several things, such as pools: the outcome of each. They are reported instead
    * of `outcome`.
    */
   readonly parts?: readonly StepOutcome<R>[];
-  readonly found?: T | undefined;
   /** Events that the operator records after it has written the pass's status. */
   readonly notes?: readonly KindEvent<Own>[];
   /** What clients cannot do; the message says it first. */
@@ -40,38 +47,34 @@ export interface StepResult<T = never, R extends string = string, Own extends st
   readonly hazardFacts?: Pick<HazardFacts, "cephVersion" | "crush">;
 }
 
-type Answer<T, Own extends string> = StepOutcome<string> | StepResult<T, string, Own>;
+type Answer<T, R extends string, Own extends string> = StepOutcome<R> | StepResult<T, R, Own>;
+
+/** The reasons of a step that has thrown. */
+type FailureReason = "StepFailed" | "MissingRights" | "CephUnreachable";
 
 /**
- * Runs the steps of one pass, one after another, and collects their results, so that the status
- * leaves none out.
+ * The runtime's `StepRunner` for a kind with the reasons `R`. It gives each step the world.
+ *
+ * If a step fails because Ceph does not answer, and Ceph does not answer a status request either,
+ * the remaining steps see a world without Ceph; otherwise each would wait for the same timeout.
  */
-export interface Steps<W extends World = World, Own extends string = never> {
+export interface Steps<R extends string, W extends World = World, Own extends string = never> {
   /**
-   * Runs a step. A step that fails has found nothing: it delays only the steps that need its
-   * result. The operator reports the error in the status and retries. If a step fails because Ceph
-   * does not answer, and Ceph does not answer a status request either, the remaining steps see a
-   * world without Ceph; otherwise each of them would wait for the same timeout. Steps are reported
-   * in the order in which they run, except for one that is to be reported `before` an earlier one.
-   * A step that `needs` an earlier one runs only if that one is done.
-   *
    * @throws ObjectGoneError if the object no longer exists; and any error of the step if the pass
    *   was aborted
    */
   readonly run: <T = never>(
     name: string,
-    step: (world: W) => Promise<Answer<T, Own>>,
-    options?: {
-      readonly before?: StepResult<unknown, string, Own>;
-      readonly needs?: Pick<StepResult, "outcome">;
-    },
+    step: (world: W) => Promise<Answer<T, R, Own>>,
+    options?: Parameters<StepRunner["run"]>[2],
   ) => Promise<StepResult<T, string, Own>>;
   /** Adds the result of a check that cannot fail. */
-  readonly report: (answer: Answer<never, Own>) => void;
+  readonly report: (answer: Answer<never, R, Own>) => void;
 }
 
 /** The steps of a pass, and their results so far. */
-export interface StepRunner<W extends World, Own extends string> extends Steps<W, Own> {
+interface CephStepRunner<R extends string, W extends World, Own extends string>
+  extends Steps<R, W, Own> {
   /** The world for the next step. */
   readonly seen: () => W;
   readonly results: () => readonly StepResult<unknown, string, Own>[];
@@ -83,26 +86,20 @@ export interface StepRunner<W extends World, Own extends string> extends Steps<W
  * Ceph to answer. `needsCeph`: the kind cannot bring Ceph back, so it waits when Ceph does not
  * answer, and runs no step in a world without Ceph.
  */
-export function stepsOf<W extends World, Own extends string = never>(
+export function createCephStepRunner<
+  R extends string,
+  W extends World = World,
+  Own extends string = never,
+>(
   world: W,
   act: Act,
   { patienceMs, needsCeph = false }: { readonly patienceMs: number; readonly needsCeph?: boolean },
-): StepRunner<W, Own> {
-  const results: StepResult<unknown, string, Own>[] = [];
+): CephStepRunner<R, W, Own> {
   let seen = world;
   let hasFailed = false;
-  const resultOf = <T>(answer: Answer<T, Own>): StepResult<T, string, Own> =>
-    "outcome" in answer ? answer : { outcome: answer };
-  const attempt = async <T>(
-    name: string,
-    step: (world: W) => Promise<Answer<T, Own>>,
-  ): Promise<Answer<T, Own>> => {
-    if (areMany(world.deployments)) await letOthersRun();
-    act.signal.throwIfAborted();
-    if (needsCeph && seen.ceph === undefined) return notYet;
-    try {
-      return await step(seen);
-    } catch (error) {
+  const runner = createStepRunner<R | FailureReason>({
+    signal: act.signal,
+    onError: async (error, name) => {
       if (error instanceof ObjectGoneError) throw error;
       hasFailed = true;
       const outcome = failed(name, seen, act, error);
@@ -110,25 +107,19 @@ export function stepsOf<W extends World, Own extends string = never>(
       if (wait === undefined) return outcome;
       seen = await askAgain(seen, act, patienceMs);
       return needsCeph ? wait : outcome;
-    }
+    },
+  });
+  const inWorld = async <T>(step: (world: W) => Promise<Answer<T, R, Own>>) => {
+    if (areMany(world.deployments)) await letOthersRun();
+    act.signal.throwIfAborted();
+    return needsCeph && seen.ceph === undefined ? notYet : step(seen);
   };
   return {
+    ...runner,
+    run: (name, step, options) => runner.run(name, () => inWorld(step), options),
     seen: () => seen,
-    results: () => results,
     hasFailed: () => hasFailed,
-    report: (answer) => void results.push(resultOf(answer)),
-    run: async (name, step, { before, needs } = {}) => {
-      if (needs !== undefined && !isDone(needs)) return { outcome: notYet };
-      const result = resultOf(await attempt(name, step));
-      results.splice(before === undefined ? results.length : results.indexOf(before), 0, result);
-      return result;
-    },
   };
-}
-
-/** Whether these steps have fulfilled their parts of the spec. */
-export function isDone(...steps: readonly Pick<StepResult, "outcome">[]): boolean {
-  return steps.every(({ outcome }) => outcome.state === "done");
 }
 
 /** What these steps contribute to the result of their pass. */

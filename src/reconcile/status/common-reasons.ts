@@ -87,6 +87,9 @@ export const commonReasons = {
 
 export type CommonReason = keyof typeof commonReasons;
 
+/** All condition reasons of a kind that belongs to a CephCluster: its `Own`, and the common ones. */
+export type ChildReason<Own extends string> = Own | CommonReason;
+
 /** Event reasons of all kinds. */
 export const commonEvents = {
   ReconcileSucceeded: { type: "Normal", meaning: "`Ready` became true", helps: "–" },

@@ -1,3 +1,4 @@
+import { summarizeSteps } from "../../runtime/index.ts";
 import { sayObjects } from "../../text.ts";
 import type { PassResult } from "../pass/pass-result.ts";
 
@@ -94,7 +95,8 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
       further: [],
     };
   const worst = harms.map(({ message }) => message);
-  if (outcomes.every(({ state }) => state === "done")) {
+  const { isReady, isProgressing, unfinished } = summarizeSteps(outcomes);
+  if (isReady) {
     const said = sayOnce(remarks);
     const first = [done.message, ...worst, ...additions, ...said.slice(0, keptAfter(harms))];
     return {
@@ -105,8 +107,7 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
       further: said.slice(keptAfter(harms)),
     };
   }
-  const open = outcomes.filter((o) => o.state === "waiting" || o.state === "blocked");
-  const others = open.filter(
+  const others = unfinished.filter(
     ({ reason, message }) => message !== "" && harms.every((harm) => harm.reason !== reason),
   );
   const said = sayOnce(others.map(({ message }) => message));
@@ -116,9 +117,9 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
   );
   return {
     isReady: false,
-    isProgressing: open.length === 0 || open.some(({ state }) => state === "waiting"),
-    isBlocked: open.some(({ state }) => state === "blocked"),
-    reason: open[0]?.reason ?? fallback.reason,
+    isProgressing,
+    isBlocked: unfinished.some(({ state }) => state === "blocked"),
+    reason: unfinished[0]?.reason ?? fallback.reason,
     first: first.length === 0 ? [fallback.message] : first,
     further: said.slice(keptAfter(harms)),
     last: additions,

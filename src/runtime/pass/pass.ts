@@ -1,4 +1,3 @@
-import { isNativeError } from "node:util/types";
 import type { Clock } from "../../kube/clock.ts";
 import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
 import type { ListSelection } from "../../kube/kube.ts";
@@ -10,10 +9,10 @@ import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
 import { isOutOfTime, type Reconciler, type Result } from "../controller/reconciler.ts";
 import { TerminalError } from "../controller/terminal-error.ts";
 import type { EventNote, EventRecorder } from "../events/event-recorder.ts";
-import { redactText } from "../logging/log-value.ts";
 import { isResource } from "../program/resource.ts";
 import { type Children, childrenOf } from "./children.ts";
 import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
+import { explainError } from "./explain-error.ts";
 import { addFinalizer, hasFinalizer, removeFinalizer } from "./finalizers.ts";
 import { mergeStatus } from "./status.ts";
 
@@ -255,31 +254,9 @@ function failureOf(error: unknown): { reason: string; message: string } | undefi
     (error.transient || isKubeError(error, "conflict", "alreadyExists", "aborted"))
   )
     return undefined;
-  // a TerminalError is written for users as it is
-  const [reason, message] =
-    error instanceof TerminalError
-      ? [error.reason, error.message]
-      : ["ReconcileFailed", withCauses(error)];
-  return { reason, message: redactText(message).slice(0, 1_024) };
+  const reason = error instanceof TerminalError ? error.reason : "ReconcileFailed";
+  return { reason, message: explainError(error) };
 }
-
-/** The message of an error, and what its causes add: `fetch failed: connect ECONNREFUSED`. */
-function withCauses(error: unknown): string {
-  const chain = new Set<Error>();
-  // Node reports a host with several addresses as an AggregateError without a message
-  const causeOf = (each: Error): unknown =>
-    each.cause ?? (each as Partial<AggregateError>).errors?.[0];
-  for (let each = error; isError(each) && !chain.has(each); each = causeOf(each)) chain.add(each);
-  if (chain.size === 0) return String(error);
-  return [...chain].reduce(
-    (text, { message }) =>
-      text.includes(message) ? text : [text, message].filter(Boolean).join(": "),
-    "",
-  );
-}
-
-/** Under a test runner, Node's own errors come from another realm. */
-const isError = (value: unknown): value is Error => value instanceof Error || isNativeError(value);
 
 function withoutFailure(status: Status): Status {
   const conditions = status.conditions?.filter(

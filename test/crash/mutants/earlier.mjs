@@ -96,9 +96,9 @@ export const mutants = [
   {
     name: "is-ready-too-early",
     what: "what is still waited for does not count",
-    file: "src/reconcile/status/verdict.ts",
-    find: 'if (outcomes.every(({ state }) => state === "done"))',
-    put: 'if (outcomes.every(({ state }) => state !== "blocked"))',
+    file: "src/runtime/steps/summarize-steps.ts",
+    find: 'outcomes.every(({ state }) => state === "done")',
+    put: 'outcomes.every(({ state }) => state !== "blocked")',
     workload: "create-3-mons",
     plan: "none",
   },

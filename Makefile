@@ -104,7 +104,7 @@ down: ## removes what `up` started, and keeps what `cluster` and `image` built
 	@test/cluster/cluster down --purge
 
 .PHONY: examples
-examples: install ## shows the four controllers of src/examples on an embedded cluster; ARGS=rollout shows one
+examples: install ## shows the controllers of src/examples on an embedded cluster; ARGS=rollout shows one
 	@node test/support/bundle.mjs test/examples/run.ts build/examples.mjs && node --enable-source-maps build/examples.mjs $(ARGS)
 
 ##@ Further checks without a cluster

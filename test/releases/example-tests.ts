@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { dirname, join, posix } from "node:path";
 
 /** The tests that a release shows its users, by their names in `test/releases/COMMIT`. */
 const examples = {
@@ -26,6 +26,24 @@ export function exampleTests(tree: string): Map<string, string> {
   if (!tests.has("readme.test.ts")) tests.set("readme.test.ts", shownInReadme(tree));
   return tests;
 }
+
+/**
+ * The files that the folders of releases, the oldest first, do not need: each test that an earlier
+ * folder has with the same text and the same controller, and a controller that no other test uses.
+ */
+export function repeatedExamples(folders: readonly string[]): string[] {
+  const tests = folders.flatMap((folder) => globSync(`${folder}/*.test.ts`));
+  const texts = tests.map((test) => filesOfTest(test).map(textOf).join(""));
+  const firstTests = tests.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
+  const needed = new Set(firstTests.flatMap(filesOfTest));
+  return [...new Set(tests.flatMap(filesOfTest))].filter((file) => !needed.has(file));
+}
+
+const textOf = (file: string) => readFileSync(file, "utf8");
+
+/** The test, and the controller beside it if it imports that. */
+const filesOfTest = (test: string): string[] =>
+  textOf(test).includes('from "./curry.ts"') ? [test, join(dirname(test), "curry.ts")] : [test];
 
 function moved(code: string, folder: string): string {
   return code.replaceAll(/(?<=from ")(?!\.\/curry\.ts)\.[^"]+/g, (path) =>

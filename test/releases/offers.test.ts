@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, expect, test } from "@jest/globals";
 import { offersOf } from "./offers.ts";
+import { addOffers, offersFile, readOffers, writeOffers } from "./recorded-offers.ts";
 import { releases } from "./releases.ts";
 
 /** What a release listed and today's tree does not, and why no user misses it. */
@@ -15,8 +16,9 @@ const gone: Readonly<Record<string, string>> = {
     "a condition has one reason, and the next release has NotReconciled; the event of this name stays",
 };
 
-const offeredBy = (commit: string) =>
-  readFileSync(`test/releases/${commit}/offers.txt`, "utf8").trimEnd().split("\n");
+const recorded = readOffers();
+const firstOfferedBy = (commit: string) =>
+  [...recorded.keys()].filter((offer) => recorded.get(offer) === commit);
 
 let today: ReadonlySet<string>;
 
@@ -30,18 +32,29 @@ function isAmongAllTexts(offer: string): boolean {
   return today.has(`${field} string`) && ![...today].some((each) => each.startsWith(`${field} "`));
 }
 
-test.each(releases)("everything that release $commit offered is still offered", ({ commit }) => {
+test.each(releases)("everything that came with release $commit is still offered", ({ commit }) => {
   expect(
-    offeredBy(commit).filter(
+    firstOfferedBy(commit).filter(
       (offer) => !today.has(offer) && !isAmongAllTexts(offer) && gone[offer] === undefined,
     ),
   ).toEqual([]);
 });
 
 test("the exceptions are needed", () => {
-  const offered = new Set(releases.flatMap(({ commit }) => offeredBy(commit)));
+  expect(Object.keys(gone).filter((offer) => today.has(offer) || !recorded.has(offer))).toEqual([]);
+});
 
-  expect(Object.keys(gone).filter((offer) => today.has(offer) || !offered.has(offer))).toEqual([]);
+test("the list has each offer once, in order, and with a recorded release", () => {
+  expect(writeOffers(recorded)).toBe(readFileSync(offersFile, "utf8"));
+  expect(releases.flatMap(({ commit }) => firstOfferedBy(commit))).toHaveLength(recorded.size);
+});
+
+test("a release adds its new offers to the list, and leaves the others as they are", () => {
+  const before = readOffers("aaa make demo\naaa make test\n");
+
+  const after = addOffers(before, "bbb", ["make site", "make test"]);
+
+  expect(writeOffers(after)).toBe("aaa make demo\nbbb make site\naaa make test\n");
 });
 
 test("the next release would record offers of every sort", () => {

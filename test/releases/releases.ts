@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
  */
 export interface Release {
   /**
-   * Its commit, abbreviated. `test/releases/COMMIT` contains what it offered, and its example
-   * tests.
+   * Its commit, abbreviated. `test/releases/COMMIT` contains its types, its backup, and the example
+   * tests that no earlier release has.
    */
   readonly commit: string;
   /** That of its `package.json`. */

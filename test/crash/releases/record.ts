@@ -1,11 +1,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { backupOfCheckout } from "../../releases/backups.ts";
 import { withCheckout } from "../../releases/check-out.ts";
-import { exampleTests } from "../../releases/example-tests.ts";
+import { exampleTests, repeatedExamples } from "../../releases/example-tests.ts";
 import { pack, programsOf, writeTypes } from "../../releases/library.ts";
 import { offersOf } from "../../releases/offers.ts";
+import { addOffers, offersFile, readOffers, writeOffers } from "../../releases/recorded-offers.ts";
 import { releases, releasesFile } from "../../releases/releases.ts";
 import { recordClusters } from "./record-clusters.ts";
 import { writeClusters } from "./recorded-cluster.ts";
@@ -48,7 +49,7 @@ async function recordRelease(commit: string, file: string | undefined): Promise<
     const text = writeClusters(await recordClusters(tree));
     const offers = await offersOf(tree);
     write(clusters, text);
-    write(`test/releases/${commit}/offers.txt`, `${offers.join("\n")}\n`);
+    write(offersFile, writeOffers(addOffers(readOffers(), commit, offers)));
     for (const [name, code] of exampleTests(tree)) write(`test/releases/${commit}/${name}`, code);
     const library = pack(new Map([...writeTypes(tree, tree), ...programsOf(tree)]));
     if (library !== "") write(`test/releases/${commit}/library.txt`, library);
@@ -68,6 +69,10 @@ async function recordRelease(commit: string, file: string | undefined): Promise<
     `test/releases/${commit}`,
     releasesFile,
   ]);
+  for (const repeated of repeatedExamples([...all.keys()].map((each) => `test/releases/${each}`))) {
+    rmSync(repeated);
+    process.stdout.write(`removed ${repeated}, which an earlier release has\n`);
+  }
   process.stdout.write(`now run: make golden ARGS=update-the-operator-from-${commit}\n`);
 }
 

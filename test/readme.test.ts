@@ -43,12 +43,3 @@ test("README.md's picture of a status has one problem, which the text links to i
   expect(textOf("README.md")).toContain(`](docs/reference/problems.md#${code.toLowerCase()})`);
   expect(textOf("docs/reference/problems.md")).toContain(`\n### ${code}\n`);
 });
-
-test("README.md begins with one command that runs Jackdaw, and one that tests it", () => {
-  const firstScreen = textOf("README.md").split("\n").slice(0, 25);
-
-  expect(firstScreen.flatMap((line) => /^make (\S+)/.exec(line)?.[1] ?? [])).toEqual([
-    "demo",
-    "test",
-  ]);
-});

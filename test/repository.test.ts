@@ -3,6 +3,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
+import { commands } from "../src/cli/commands/index.ts";
+import { descriptionOf, entries } from "../src/cli/frame/help.ts";
 import { version } from "../src/version.ts";
 import { printedAddresses } from "./releases/printed-addresses.ts";
 import { releases } from "./releases/releases.ts";
@@ -116,6 +118,7 @@ function leadsSomewhere(page: string, link: string): boolean {
 }
 
 const isThere = (path: string) => existsSync(join(top, path));
+const pagesIn = (text: string): string[] => text.match(/\bdocs\/[\w/-]+\.md/g) ?? [];
 
 describe("the pages", () => {
   test("have no broken relative links", () => {
@@ -213,14 +216,16 @@ describe("the pages", () => {
     );
     const named = files
       .filter((file) => /\.(?:ts|py|sh|yaml|tpl|txt)$/.test(file))
-      .flatMap((file) =>
-        [...textOf(file).matchAll(/\bdocs\/[\w/-]+\.md/g)].map(([page]) => ({ file, page })),
-      );
+      .flatMap((file) => pagesIn(textOf(file)).map((page) => ({ file, page })));
+    const inHelp = pagesIn(
+      entries(commands)
+        .map(([, command]) => descriptionOf(command))
+        .join("\n"),
+    );
 
-    expect(named).toContainEqual({
-      file: "src/cli/commands/index.ts",
-      page: "docs/reference/settings.md",
-    });
+    // the search of the files finds at least what users read in the help
+    expect(inHelp).not.toEqual([]);
+    expect(named.map(({ page }) => page)).toEqual(expect.arrayContaining(inHelp));
     expect(named.filter(({ page }) => !isThere(page))).toEqual([]);
   });
 

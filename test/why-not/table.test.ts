@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
-import { describe, expect, test } from "@jest/globals";
+import { globSync } from "node:fs";
+import { describe, expect, jest, test } from "@jest/globals";
 import { whyNotCases } from "./cases/index.ts";
 import { whyNotRows } from "./table.ts";
 
@@ -15,9 +15,15 @@ describe("docs/reference/messages.md", () => {
     );
   });
 
-  test.each(Object.keys(whyNotCases))("a file tests the cases of the group %s", (group) => {
-    expect(readFileSync(new URL(`./${group}.test.ts`, import.meta.url), "utf8")).toContain(
-      `testCases("${group}");`,
+  test("has only cases that a file of this folder tests, each once", async () => {
+    const testCases = jest.fn<(group: string) => void>();
+    jest.unstable_mockModule("./test-cases.ts", () => ({ testCases }));
+    const others = globSync(`${import.meta.dirname}/*.test.ts`).filter(
+      (file) => file !== import.meta.filename,
     );
+
+    for (const file of others) await import(file);
+
+    expect(testCases.mock.calls.flat().sort()).toEqual(Object.keys(whyNotCases).sort());
   });
 });

@@ -15,7 +15,8 @@ crash_heap = $(test_heap) --min-semi-space-size=128 --max-semi-space-size=128
 jest_compiler = --no-compilation-cache --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
 # a suite keeps its code for minutes, so V8 may optimize the hottest functions
 suite_compiler = $(jest_compiler) --turbofan --invocation-count-for-turbofan=15000
-in_suites = --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/support/suite-filter.cjs
+unit_tests = TEST_PART=$(1) V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- \
+  --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/support/suite-filter.cjs
 
 ##@ A first contribution
 
@@ -35,13 +36,24 @@ node_modules/.package-lock.json: package-lock.json package.json
 demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing but Node; ARGS="--nodes 100 --osds-per-node 10", ARGS=--once
 	@exec node dist/main.mjs demo $(ARGS)
 
+left_out = make test leaves out most tests of the operator and of the commands, and the checks for unused code and spelling; make test-all runs them too
+
 .PHONY: test
-test: install ## runs lint, types, unused code, spelling, unit and contract tests; ends with "N passed, N failed"
+test: install ## runs lint, types and the quick tests: the library, the pages, and each kind up to Ready; ends with "N passed, N failed"
 	npm run --silent lint
-	npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
-	@missing=$$(for each in promtool ruff mypy shellcheck actionlint; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
-	  [ -z "$$missing" ] || echo "make test: skips the checks that need these programs, which are not installed:$$missing"
-	@V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- $(in_suites)
+	@LEFT_OUT="$(left_out)" $(call unit_tests,quick)
+
+define slower_checks
+npm run --silent unused & npm run --silent spelling; spelling=$$?; wait $$! && exit $$spelling
+@missing=$$(for each in promtool ruff mypy shellcheck actionlint; do command -v $$each >/dev/null || printf ' %s' $$each; done); \
+  [ -z "$$missing" ] || echo "make $@: skips the checks that need these programs, which are not installed:$$missing"
+endef
+
+.PHONY: test-all
+test-all: install ## runs lint, types, unused code, spelling, and all unit and contract tests; ends with "N passed, N failed"
+	npm run --silent lint
+	$(slower_checks)
+	@$(call unit_tests,all)
 
 changed_files = $(shell git diff --name-only --diff-filter=d $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
 # these read their files instead of importing them, so jest cannot tell when they are affected
@@ -108,6 +120,11 @@ examples: install ## shows the controllers of src/examples on an embedded cluste
 	@node test/support/bundle.mjs test/examples/run.ts build/examples.mjs && node --enable-source-maps build/examples.mjs $(ARGS)
 
 ##@ Further checks without a cluster
+
+.PHONY: test-rest
+test-rest: install ## runs what `make test` leaves out of `make test-all`
+	$(slower_checks)
+	@$(call unit_tests,rest)
 
 .PHONY: test-python
 test-python: install ## runs the tests of the Pods' Python with the first python3 in PATH

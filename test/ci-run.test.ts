@@ -63,11 +63,12 @@ describe(".ci/run", () => {
     const { status, calls, sum } = run("");
     const crash = "make crash SHARE=60 TURN=commit";
 
-    expect({ status, sum }).toEqual({ status: 0, sum: "10 passed, 0 failed" });
+    expect({ status, sum }).toEqual({ status: 0, sum: "12 passed, 0 failed" });
     // the crash plans run at the same time as the end-to-end tests
-    expect(calls.slice(4, 6)).toContain(crash);
+    expect(calls.slice(5, 7)).toContain(crash);
     expect(calls.filter((call) => call !== crash)).toEqual([
       "make test",
+      "make test-rest",
       "make test-python",
       "make mutants SHARE=15 TURN=commit",
       "make --silent build/crash.mjs build/properties.mjs",
@@ -77,11 +78,11 @@ describe(".ci/run", () => {
     ]);
   });
 
-  test.each(["test", "test-python", "mutants", "crash", "e2e"])(
+  test.each(["test", "test-rest", "test-python", "mutants", "crash", "e2e"])(
     "fails if make %s fails or ends without a result, and runs the rest",
     (target) => {
-      expect(run("", { FAILS: target })).toMatchObject({ status: 1, sum: "9 passed, 3 failed" });
-      expect(run("", { DIES: target })).toMatchObject({ status: 1, sum: "8 passed, 1 failed" });
+      expect(run("", { FAILS: target })).toMatchObject({ status: 1, sum: "11 passed, 3 failed" });
+      expect(run("", { DIES: target })).toMatchObject({ status: 1, sum: "10 passed, 1 failed" });
     },
   );
 

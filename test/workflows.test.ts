@@ -45,7 +45,7 @@ const jobNamed = (wanted: string) => jobs.find(({ name }) => name === wanted);
 /** The images that are named by a tag, and not by a digest. docs/design/testing.md lists them. */
 const unpinnedImages = ["debian", "node", "quay.io/ceph/ceph"];
 
-// `make test` says so if the program is missing
+// `make test-all` says so if the program is missing
 const hasActionlint = spawnSync("actionlint", ["-version"]).status === 0;
 
 (hasActionlint ? test : test.skip)("the workflows pass actionlint", () => {

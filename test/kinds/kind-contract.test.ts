@@ -1,3 +1,4 @@
+import { relative } from "node:path";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { ConfigMap } from "../../src/kube/kinds.ts";
@@ -6,6 +7,7 @@ import { createReconciler } from "../../src/reconcile/create-reconciler.ts";
 import type { KindDefinition } from "../../src/reconcile/kind-definition.ts";
 import type { Condition } from "../../src/runtime/pass/conditions.ts";
 import { sayObjects } from "../../src/text.ts";
+import { isQuick } from "../suites/quick.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { createFixture, fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 
@@ -16,6 +18,10 @@ test("each fixture is of a kind that the operator reconciles", () => {
   expect(kindFixtures.map(({ kind }) => kind.kind).sort()).toEqual(
     operatorKinds.map(({ kind }) => kind.kind).sort(),
   );
+});
+
+test("`make test` runs this file, and so takes each kind to Ready", () => {
+  expect(isQuick(relative(".", import.meta.filename))).toBe(true);
 });
 
 // what each kind does, whatever it is about: a new one needs a fixture, and no test of its own for

@@ -1,8 +1,10 @@
 // jest loads all modules again for each test file, and V8 then compiles and optimizes them again.
-// So `make test` runs most files in suites, whose files share their modules. That is safe because
-// the product's modules have no state (test/lint/module-state.ts).
+// So `make test-all` runs most files in suites, whose files share their modules. That is safe
+// because the product's modules have no state (test/lint/module-state.ts). The quick files stay out
+// of the suites, so that `make test` can spread them over all cores.
 import { globSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { isQuick } from "./quick.ts";
 
 /** The folders of each `NAME.suite.ts`. A file belongs to the first suite that has its folder. */
 const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
@@ -17,12 +19,10 @@ const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
     "src/ceph",
     "src/csi",
     "src/daemons",
-    "src/examples",
     "src/pools",
     "src/reconcile",
     "src/rgw",
     "src/simceph",
-    "src/simkube",
   ],
 };
 
@@ -52,6 +52,7 @@ export function filesOfSuite(suiteFile: string): string[] {
   const suite = basename(suiteFile, ".suite.ts");
   return (foldersBySuite[suite] ?? [])
     .flatMap((folder) => globSync(`${folder}/**/*.test.ts`))
-    .filter((file) => suiteOf(file) === suite && !needsOwnContext(readFileSync(file, "utf8")))
+    .filter((file) => suiteOf(file) === suite && !isQuick(file))
+    .filter((file) => !needsOwnContext(readFileSync(file, "utf8")))
     .sort();
 }

@@ -1,0 +1,28 @@
+// `make test` runs the quick files, and `make test-rest` all others, so a new file needs no entry.
+// CONTRIBUTING.md has the rule for this list.
+export const quickPaths: readonly string[] = [
+  // the library that the package exports, and its examples
+  "src/crashtest",
+  "src/examples",
+  "src/kube",
+  "src/runtime",
+  "src/schemas",
+  "src/simkube",
+  "test/contract/fake-kube.test.ts",
+  "test/contract/sim-http.test.ts",
+  "test/crashtest",
+  "test/examples",
+  "test/kit.test.ts",
+  // the README's test, and what every kind must pass
+  "src/kinds/ceph-cluster/readme.test.ts",
+  "test/kinds/kind-contract.test.ts",
+  // the pages
+  "test/inline-commands.test.ts",
+  "test/page-manifests.test.ts",
+  "test/readme.test.ts",
+  "test/repository.test.ts",
+];
+
+/** Whether `make test` runs the test file with this path in the repository. */
+export const isQuick = (file: string): boolean =>
+  quickPaths.some((path) => file === path || file.startsWith(`${path}/`));

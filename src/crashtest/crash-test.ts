@@ -1,5 +1,7 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { outOfTimeLine } from "../runtime/controller/controller.ts";
+import { isDifferentValue } from "./end-state.ts";
 import type { AnyFaultKind, FaultKind } from "./fault.ts";
 import { type FailedPlan, runWorkload, type WorkloadReport } from "./run-workload.ts";
 import type { Scenario } from "./scenario.ts";
@@ -82,12 +84,12 @@ function explain(
       "",
       `${plan}: ${fault}`,
       ...problems.map((problem) => `  - ${problem.replaceAll("\n", "\n    ")}`),
-      ...(plan === "none" && problems.some((problem) => problem.includes(" ends otherwise: "))
+      ...(plan === "none" && problems.some(isDifferentValue)
         ? [
             "  Two runs without a fault differ. If a value is random on purpose, match it with mayDiffer.",
           ]
         : []),
-      ...(timeline.some(({ text }) => text.includes("Pass exceeded its time limit"))
+      ...(timeline.some(({ text }) => text.includes(outOfTimeLine))
         ? [
             "  A pass may wait for real time, such as I/O or WebCrypto. Wrap such calls in query() or command().",
           ]

@@ -32,13 +32,18 @@ export function endDifferences(
       );
       // a thing that is only an empty list has a line without a path
       const shown = changed.slice(0, 4).map((line) => line.replace(/(?<=^[+-] ): /, ""));
-      if (shown.length > 0) said.push(`${thing} ends otherwise: ${shown.join(" | ")}`);
+      if (shown.length > 0) said.push(`${thing}${differsMark}${shown.join(" | ")}`);
     }
   }
   for (const thing of end.keys())
     if (!wanted.has(thing) && !isOpen(thing)) said.push(`${thing} is there in the end`);
   return said;
 }
+
+const differsMark = " ends otherwise: ";
+
+/** Whether `endDifferences` has reported this problem, about a thing that both ends have. */
+export const isDifferentValue = (problem: string): boolean => problem.includes(differsMark);
 
 /** The metadata that ends are compared by. `alive` has the UIDs of all objects. */
 export function shownMeta({ metadata }: SimObject, alive: ReadonlySet<string | undefined>): object {

@@ -24,6 +24,23 @@ export function outcomeOfTrouble(
   { isCreatingOsds = false }: ClusterStage = {},
 ): Outcome {
   if (trouble.type === "pgsUnknown") return pgsUnknown();
+  const outcome = decideTrouble(pool, trouble, remarks, isCreatingOsds);
+  return saidForEachPool.includes(trouble.type) ? outcome : { ...outcome, pool };
+}
+
+/** The troubles that the status repeats for each pool that has them. */
+const saidForEachPool: readonly PoolTrouble["type"][] = [
+  "notListed",
+  "pgsMissing",
+  "settingsRejected",
+];
+
+function decideTrouble(
+  pool: string,
+  trouble: Exclude<PoolTrouble, { type: "pgsUnknown" }>,
+  remarks: readonly string[],
+  isCreatingOsds: boolean,
+): Outcome {
   const message = sayTrouble(pool, trouble, remarks);
   switch (trouble.type) {
     case "notListed":
@@ -65,6 +82,10 @@ export function outcomeOfObstacle(
   const lacksOsds = obstacle.type === "rootMissing" || obstacle.type === "classMissing";
   const message =
     isCreatingOsds && lacksOsds ? sayAwaitsOsds(pool, obstacle) : sayObstacle(pool, obstacle);
+  return { ...decideObstacle(obstacle, message), pool };
+}
+
+function decideObstacle(obstacle: CreationObstacle | SettingsObstacle, message: string): Outcome {
   switch (obstacle.type) {
     case "typeMissing":
     case "subTypeMissing":

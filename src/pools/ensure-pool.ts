@@ -13,6 +13,7 @@ import { gate, nothing, type Permission, type Refusal } from "../reconcile/delet
 import { inactiveSeconds, observeInactive } from "../reconcile/health/observe.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
+import { type Sentence } from "../reconcile/pass/pass-result.ts";
 import { ensureCreationOptions } from "./creation-options.ts";
 import { countDomains, isPlain, placesOf } from "./crush-places.ts";
 import { neededDomains, ruleOf, wantedPlaces } from "./crush-rules.ts";
@@ -62,6 +63,13 @@ export interface PoolFindings {
   readonly remarks: readonly string[];
   /** The CRUSH map in which the pool exists. */
   readonly crush?: CrushMap;
+}
+
+/** The remarks about several pools, each with its pool's name. */
+export function remarksOfPools(found: readonly PoolFindings[]): Sentence[] {
+  return found.flatMap(({ pool, remarks }) =>
+    remarks.map((message) => ({ message, pool: pool?.pool_name })),
+  );
 }
 
 const absent = { pool: undefined, serves: false, failureDomain: undefined, remarks: [] } as const;

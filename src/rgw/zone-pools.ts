@@ -15,7 +15,13 @@ import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/comman
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../ceph/permit.ts";
 import type { KubeReader, NamespacedObject, Stored } from "../kube/index.ts";
-import { ensurePool, isServing, type PoolPass, specOfCopies } from "../pools/ensure-pool.ts";
+import {
+  ensurePool,
+  isServing,
+  type PoolPass,
+  remarksOfPools,
+  specOfCopies,
+} from "../pools/ensure-pool.ts";
 import { lookAtMaps } from "../pools/look-at-pool.ts";
 import { otherService } from "../pools/plan-settings.ts";
 import { clusterDefaultsOf, poolPassOf } from "../pools/pool-pass.ts";
@@ -110,7 +116,7 @@ export async function ensureZonePools(
   return {
     outcome: parts.find(({ state }) => state !== "done") ?? done,
     parts,
-    remarks: found.flatMap(({ remarks }) => remarks),
+    remarks: remarksOfPools(found),
     hazardFacts: { crush: maps.crush },
     found: (lack === undefined && found.every(({ serves }) => serves)) || undefined,
   };

@@ -24,6 +24,8 @@ export interface Command {
 export interface Advice {
   readonly text: string;
   readonly commands?: readonly Command[];
+  /** For a step whose commands are a last resort: its words without them. */
+  readonly firstResort?: string;
 }
 
 /** Stands for a value while the template is split into words. */

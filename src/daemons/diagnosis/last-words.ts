@@ -1,4 +1,18 @@
+import type { Advice } from "./advice.ts";
 import { errorLines } from "./error-lines.ts";
+
+const helpWithOldCpu =
+  "this image needs a newer CPU: give a virtual machine its host's type of CPU, or replace the node, or revert the image";
+
+/** The remedies that lead to `jackdaw recover`. */
+const withRecovery = {
+  otherCluster:
+    "the data there belongs to another cluster, which may still use it; if that cluster is lost, jackdaw recover gets it back",
+  damagedStore:
+    "the mon's store is damaged or incomplete: while the other mons have a quorum, let the operator replace this one; otherwise see jackdaw recover --dry-run",
+  earlierMon:
+    "this mon and those who call it belong to different clusters: dataDirHostPath probably has the mon of an earlier one; see jackdaw recover --dry-run",
+} as const;
 
 /**
  * Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes
@@ -42,10 +56,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
     /unable to find any \S+ address in networks/i,
     "give the node such an address, or correct network.addressRanges; if the spec lacks that network, remove it as public_network or cluster_network from the mons with ceph config rm",
   ],
-  [
-    /CPU does not support x86-64-v\d|Caught signal \(Illegal instruction\)|^exit code 132$/i,
-    "this image needs a newer CPU: give a virtual machine its host's type of CPU, or replace the node, or revert the image",
-  ],
+  [/CPU does not support x86-64-v\d|Caught signal \(Illegal instruction\)/i, helpWithOldCpu],
   [
     /modprobe.*(Exec format error|Invalid module format)/,
     "the driver's modprobe cannot read the node's modules, which may be compressed: load rbd and ceph on the node itself, also at each boot, or update the driver",
@@ -118,7 +129,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   [/metadata device \S+ is not found/, "the node has no such free device: correct metadataDevice"],
   [
     /belonging to a different ceph cluster|keyring does not match the existing keyring/,
-    "the data there belongs to another cluster, which may still use it; if that cluster is lost, jackdaw recover gets it back",
+    withRecovery.otherCluster,
   ],
   [
     /not in monmap and have been in a quorum/,
@@ -138,7 +149,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /store\.db\/CURRENT: does not exist|MonitorDBStore\.h: \d+: (FAILED|ceph_abort)/,
-    "the mon's store is damaged or incomplete: while the other mons have a quorum, let the operator replace this one; otherwise see jackdaw recover --dry-run",
+    withRecovery.damagedStore,
   ],
   [
     /failed to read label for .*\(5\) Input\/output error/,
@@ -198,7 +209,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /handle_probe ignoring fsid|cephx server client\.admin: +unexpected key/,
-    "this mon and those who call it belong to different clusters: dataDirHostPath probably has the mon of an earlier one; see jackdaw recover --dry-run",
+    withRecovery.earlierMon,
   ],
   [
     /unable to obtain rotating service keys|possible clock skew, rotating keys/,
@@ -312,4 +323,17 @@ export function tellingLines(log: string): string[] {
 /** The remedy for a container's last words; undefined for an unknown error. */
 export function remedyFor(words: string | undefined): string | undefined {
   return words === undefined ? undefined : knownErrors.find(([known]) => known.test(words))?.[1];
+}
+
+/** The remedy for an exit code that names its cause: 132 follows an illegal instruction. */
+export function remedyForExitCode(code: number | undefined): string | undefined {
+  return code === 132 ? helpWithOldCpu : undefined;
+}
+
+/** Whether a step of a remedy leads to `jackdaw recover`. */
+export function advisesRecovery({ text, commands = [] }: Advice): boolean {
+  return (
+    Object.values<string>(withRecovery).includes(text) ||
+    commands.some(({ program, args }) => program === "jackdaw" && args[0] === "recover")
+  );
 }

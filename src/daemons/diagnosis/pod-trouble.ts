@@ -180,14 +180,14 @@ function containerTrouble(
   }
   if (endsNow && (ended.exitCode !== 0 || why?.reason === "CrashLoopBackOff")) {
     const words = lastWords(ended.message);
-    const how = exitOf(ended);
+    const { how, code } = exitOf(ended);
     const hasRestarted = (container.restartCount ?? 0) > 0;
     const trouble = {
       what: hasRestarted ? "is crash-looping" : "terminated",
       since,
       detail: `${how}${words === undefined ? "" : `: ${words}`}`,
       help: remedyFor(words) ?? [seeLog(pod, container.name, hasRestarted)],
-      exit: { how, message: ended.message ?? "" },
+      exit: { how, code, message: ended.message ?? "" },
     };
     return explainExit(trouble, addressCodes, ({ family, addresses }) => ({
       what: `Kubernetes assigns Pods no ${family} address here (this Pod has ${addresses})`,
@@ -274,10 +274,10 @@ function exitOf({
   exitCode: number;
   signal?: number | undefined;
   reason?: string | undefined;
-}): string {
+}): { readonly how: string; readonly code?: number } {
   if (reason === "ContainerCannotRun" || reason === "StartError")
-    return `it could not be started (exit code ${exitCode})`;
-  return signal ? `signal ${signal}` : `exit code ${exitCode}`;
+    return { how: `it could not be started (exit code ${exitCode})` };
+  return signal ? { how: `signal ${signal}` } : { how: `exit code ${exitCode}`, code: exitCode };
 }
 
 function imageDetail(message: string | undefined, image: string): string | undefined {

@@ -1,7 +1,33 @@
-import { isOversized } from "../pod/oversized.ts";
+import { rejectionOf } from "../../kube/index.ts";
+import { OversizedError } from "../pod/oversized.ts";
 import { remedyForRefusal } from "./remedy-for.ts";
 import type { SettingFields } from "./setting-fields.ts";
 import type { Trouble } from "./trouble.ts";
+
+/**
+ * Writes an object that has Pods. Returns its trouble if the API server rejects it, or if its
+ * containers could not start.
+ *
+ * @throws any other error, like `rejectionOf`
+ */
+export async function troubleOfWrite(
+  write: () => Promise<unknown>,
+  fields?: Pick<SettingFields, "resources">,
+): Promise<Trouble | undefined> {
+  try {
+    await write();
+    return undefined;
+  } catch (error) {
+    if (error instanceof OversizedError) {
+      const help = "shorten the field of the spec from which it comes";
+      return { what: "would not start", since: undefined, detail: error.message, help };
+    }
+    const message = await rejectionOf(() => {
+      throw error;
+    });
+    return message === undefined ? undefined : rejectionTrouble(message, fields);
+  }
+}
 
 /**
  * The trouble of an object that the API server rejects with this message. `fields` configure its
@@ -11,13 +37,6 @@ export function rejectionTrouble(
   message: string,
   fields?: Pick<SettingFields, "resources">,
 ): Trouble {
-  if (isOversized(message))
-    return {
-      what: "would not start",
-      since: undefined,
-      detail: message,
-      help: "shorten the field of the spec from which it comes",
-    };
   const isAboutResources = /\.resources\.(limits|requests)/.test(message);
   return {
     what: "is refused by the API server",

@@ -17,9 +17,13 @@ export interface Trouble {
   readonly help: Help;
   /**
    * How a container terminated, such as `exit code 1`, and its last message, which may be a
-   * script's answer: see `explainExit`.
+   * script's answer: see `explainExit`. `code` is set if `how` is only that exit code.
    */
-  readonly exit?: { readonly how: string; readonly message: string };
+  readonly exit?: {
+    readonly how: string;
+    readonly code?: number | undefined;
+    readonly message: string;
+  };
   /** Set if `detail` and `help` explain such an answer. */
   readonly isAnswer?: boolean;
 }

@@ -17,14 +17,18 @@ interface WithPods {
   readonly jobTemplate?: { readonly spec?: WithPods };
 }
 
-/** Whether the message is that of `refuseOversized`. */
-export const isOversized = (message: string): boolean => / and Linux allows [\d,]+$/.test(message);
+/** The error of `refuseOversized`. Its code is `invalid`, as for an object that the API server rejects. */
+export class OversizedError extends KubeError {
+  constructor(message: string) {
+    super("invalid", message);
+  }
+}
 
 /**
  * Refuses a Deployment, Job or CronJob whose container could not start. The API server would accept
  * it, and a daemon would stop for it.
  *
- * @throws KubeError `invalid`, as for an object that the API server rejects
+ * @throws OversizedError
  */
 export function refuseOversized(object: KubeObject): void {
   const { spec } = object as { readonly spec?: WithPods };
@@ -36,8 +40,7 @@ export function refuseOversized(object: KubeObject): void {
     const bytes = word.length * 3 <= mostBytes ? 0 : Buffer.byteLength(expandReferences(word));
     if (bytes <= mostBytes) continue;
     const [has, limit] = [bytes, mostBytes].map((count) => count.toLocaleString("en-US"));
-    throw new KubeError(
-      "invalid",
+    throw new OversizedError(
       `${/^[\w.-]{1,60}(?==)/.exec(word)?.[0] ?? "an argument"} has ${has} bytes, and Linux allows ${limit}`,
     );
   }

@@ -1,12 +1,5 @@
-import {
-  Deployment,
-  keyOf,
-  type Named,
-  rejectionOf,
-  type Stored,
-  specVersionOf,
-} from "../../kube/index.ts";
-import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
+import { Deployment, keyOf, type Named, type Stored, specVersionOf } from "../../kube/index.ts";
+import { troubleOfWrite } from "../diagnosis/rejection-trouble.ts";
 import { type FitFields, unfitTrouble } from "../diagnosis/say-misfit.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Troubled } from "../diagnosis/trouble.ts";
@@ -376,14 +369,14 @@ async function applyOne(
   { asGiven, rejected }: Unmoved,
 ): Promise<void> {
   await prepare?.(daemon);
-  const why = await rejectionOf(async () => {
+  const apply = async () => {
     const applied = (await act.apply(Deployment, wanted)) as Deployment;
     if (found !== undefined && applied.metadata.resourceVersion === found.metadata.resourceVersion)
       asGiven.add(daemon);
     else await afterChange?.(daemon, { found, applied });
-  });
-  if (why === undefined) return;
-  const trouble = rejectionTrouble(why, fieldsOf?.(daemon) ?? type.fields);
+  };
+  const trouble = await troubleOfWrite(apply, fieldsOf?.(daemon) ?? type.fields);
+  if (trouble === undefined) return;
   rejected.set(daemon, { object: `Deployment ${wanted.metadata.name}`, trouble });
 }
 

@@ -2,7 +2,6 @@
 // folder may import a topic.
 export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
 export { silentNodes } from "./dead-nodes/decide.ts";
-export { saySilent } from "./dead-nodes/explain.ts";
 export { fencedNodes } from "./dead-nodes/fenced-nodes.ts";
 export { leftOverFences } from "./dead-nodes/left-over.ts";
 export { createFenceGauge } from "./dead-nodes/metrics.ts";

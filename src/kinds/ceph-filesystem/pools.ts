@@ -15,7 +15,7 @@ import {
   newFilesystem,
 } from "../../ceph/commands/fs.ts";
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
-import { ensurePool } from "../../pools/ensure-pool.ts";
+import { ensurePool, remarksOfPools } from "../../pools/ensure-pool.ts";
 import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
@@ -88,7 +88,7 @@ export async function ensurePools(
         : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact));
     return {
       ...resultOf(...outcomes),
-      remarks: [...found.flatMap(({ remarks }) => remarks), ...beyond],
+      remarks: [...remarksOfPools(found), ...beyond],
       hazardFacts: { crush: found[0]?.crush },
       found: {
         changed:

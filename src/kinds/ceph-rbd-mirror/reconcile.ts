@@ -45,6 +45,6 @@ async function ensurePeerOfPool(
   const exists = (await poolDetails(act.ceph)).some(({ pool_name }) => pool_name === pool);
   const info = exists ? await mirrorInfo(act.ceph, { pool, namespace: "" }) : undefined;
   if (info === undefined || info.mode === "disabled")
-    return mirroringWaits({ type: "poolNotMirrored", pool }, recheck.repair);
+    return { ...mirroringWaits({ type: "poolNotMirrored", pool }, recheck.repair), pool };
   return ensurePeer(world, act, { pool, peers: info.peers }, secret);
 }

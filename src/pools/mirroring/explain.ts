@@ -1,6 +1,7 @@
 import type { MirrorMode, MirrorSchedule } from "../../ceph/commands/rbd-mirror.ts";
 import { shellWord, visible } from "../../ceph/quote.ts";
 import { explainSecret } from "../../reconcile/read-secrets.ts";
+import { marks } from "../../reconcile/status/message.ts";
 import { counted } from "../../text.ts";
 import type { MirroringTrouble } from "./trouble.ts";
 
@@ -181,11 +182,8 @@ export function explainTrouble(
   };
 }
 
-/** How the operator's warning begins. `jackdaw status` makes its own problem in place of it. */
-export const mirroringWarningStart = "RBD mirroring ";
-
 /** The warning in the status of a pool or RADOS namespace. */
 export function warnOfTrouble(trouble: MirroringTrouble): string {
   const { predicate, detail, help } = explainTrouble(trouble);
-  return `${mirroringWarningStart}${predicate} (${detail}); ${help}`;
+  return `${marks.mirroring}${predicate} (${detail}); ${help}`;
 }

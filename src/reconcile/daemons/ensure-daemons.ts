@@ -4,7 +4,7 @@ import {
   explainAway,
   type InCeph,
 } from "../../daemons/daemon-view.ts";
-import { rejectionTrouble } from "../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
 import { ensureDaemonKey } from "../../daemons/ensure-daemon-key.ts";
 import {
@@ -31,7 +31,6 @@ import {
   type KubeObject,
   Node,
   PodDisruptionBudget,
-  rejectionOf,
 } from "../../kube/index.ts";
 import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
@@ -233,8 +232,8 @@ async function ensureKeys<T extends KubeObject>(
 
 /** Makes a change; returns the object with its trouble if the API server rejects it. */
 async function attempt(object: string, change: () => Promise<unknown>): Promise<Troubled[]> {
-  const why = await rejectionOf(change);
-  return why === undefined ? [] : [{ object, trouble: rejectionTrouble(why) }];
+  const trouble = await troubleOfWrite(change);
+  return trouble === undefined ? [] : [{ object, trouble }];
 }
 
 /** `oldest` is the image for new daemons until it is their turn in an update. */

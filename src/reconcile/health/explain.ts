@@ -2,6 +2,7 @@ import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { visible } from "../../ceph/quote.ts";
 import { type Advice, advise, command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { plural, sayObjects } from "../../text.ts";
+import { joinFindings } from "../status/message.ts";
 import type { Fault } from "./faults.ts";
 
 /** A fault in words. */
@@ -84,13 +85,14 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
 
 /** The same as one sentence for a status. */
 export function formatFault(fault: Fault, cluster: Pick<CephCluster, "spec">): string {
-  const { what, help } = explainFault(fault, cluster);
-  return [
-    what,
-    ...help.map(({ text, commands = [] }) =>
-      [text, ...commands.map((each) => sayCommand(each))].join(": "),
-    ),
-  ].join("; ");
+  return joinFindings([explainFault(fault, cluster).what, ...sayRemedies(fault, cluster)]);
+}
+
+/** The remedies that end the sentence about a fault. */
+export function sayRemedies(fault: Fault, cluster: Pick<CephCluster, "spec">): string[] {
+  return explainFault(fault, cluster).help.map(({ text, commands = [] }) =>
+    [text, ...commands.map((each) => sayCommand(each))].join(": "),
+  );
 }
 
 /**

@@ -3,6 +3,7 @@
 import { hasOnlyNewPods } from "../../daemons/pod/pods.ts";
 import type { Deployment } from "../../kube/index.ts";
 import { sayObjects } from "../../text.ts";
+import { marks } from "../status/message.ts";
 
 /** Whether the Deployment asks for a Pod, and has none of an earlier template. */
 export function hasWantedPod(deployment: Deployment | undefined): deployment is Deployment {
@@ -22,9 +23,6 @@ export function hasServed(deployment: Deployment | undefined): boolean {
   );
 }
 
-/** How the warning about daemons that are away begins. */
-export const servedWithout = "it serves without";
-
 /** The warning about `daemons`, such as `osd.3`. `troubles` say why they are away. */
 export function sayServedWithout(
   daemons: readonly string[],
@@ -32,5 +30,5 @@ export function sayServedWithout(
 ): string[] {
   return daemons.length === 0
     ? []
-    : [[`${servedWithout} ${sayObjects(daemons)}`, ...troubles].join("; ")];
+    : [[`${marks.servedWithout} ${sayObjects(daemons)}`, ...troubles].join("; ")];
 }

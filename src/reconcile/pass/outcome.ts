@@ -8,6 +8,8 @@ export type StepOutcome<R extends string> = Outcome<R> & {
   otherwise?: { reason: R; message: string };
   /** See `unsure`. */
   isUnsure?: true;
+  /** The pool that the message is about; see `Sentence`. */
+  pool?: string;
 };
 
 /**

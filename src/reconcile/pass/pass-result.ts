@@ -18,6 +18,9 @@ export interface Harm {
   readonly pools?: readonly string[];
 }
 
+/** A part of a message. Those that say the same about several pools become one. */
+export type Sentence = string | { readonly message: string; readonly pool?: string | undefined };
+
 /** Progress of an object's deletion. */
 export type DeletionState<Own extends string = never> =
   /** Something still needs the object, or the operator cannot say whether something does. */
@@ -44,7 +47,7 @@ export interface PassResult<Own extends string = never> {
   /** The worst first. They begin the message; if the object is Ready, they precede its remarks. */
   readonly harms?: readonly Harm[] | undefined;
   /** Appended to the message when the object is Ready. */
-  readonly remarks?: readonly string[] | undefined;
+  readonly remarks?: readonly Sentence[] | undefined;
   /** Always appended to the message. */
   readonly additions?: readonly string[] | undefined;
   /**

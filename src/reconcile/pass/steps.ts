@@ -13,7 +13,7 @@ import {
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
-import type { Harm, KindEvent, PassResult } from "./pass-result.ts";
+import type { Harm, KindEvent, PassResult, Sentence } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
 
 export { isDone } from "../../runtime/index.ts";
@@ -35,7 +35,7 @@ export interface StepResult<T = never, R extends string = never, Own extends str
   /** What clients cannot do; the message says it first. */
   readonly harms?: readonly Harm[];
   /** Remarks that follow the message when all steps are done. */
-  readonly remarks?: readonly string[];
+  readonly remarks?: readonly Sentence[];
   /** Sentences that follow the message in any case. */
   readonly additions?: readonly string[];
   /**

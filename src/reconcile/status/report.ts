@@ -5,8 +5,9 @@ import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
 import { done } from "../pass/outcome.ts";
 import type { KindEvent, PassResult } from "../pass/pass-result.ts";
+import { cut } from "./message.ts";
 import { withoutHealth } from "./unchecked-health.ts";
-import { cut, type Verdict, verdictOf } from "./verdict.ts";
+import { type Verdict, verdictOf } from "./verdict.ts";
 
 /** Reports the result of a pass: writes the status if it changed, and then the events. */
 export async function report<T extends ManagedObject, Own extends string>(

@@ -53,10 +53,21 @@ test("a harm comes first and replaces the messages of its reason, but the first 
 });
 
 test("equal remarks about several pools are said once", () => {
-  const remarks = ["a", "b", "c", "d", "e", "f"].map((pool) => `pool ${pool} has a quota`);
+  const remarks = ["a", "b", "c", "d", "e", "f"].map((pool) => ({
+    pool,
+    message: `pool ${pool} has a quota`,
+  }));
   expect(verdictOf({ outcomes: [done], remarks }, words).message).toBe(
     "done; pool a (also b, c, d and 2 more) has a quota",
   );
+});
+
+test("equal waits of several pools are said once, whatever their words", () => {
+  const outcomes = ["a", "b"].map((pool) => ({
+    ...waiting("Osds", `The new pool ${pool}: no OSDs`),
+    pool,
+  }));
+  expect(verdictOf({ outcomes }, words).message).toBe("The new pool a (also b): no OSDs");
 });
 
 test("the message omits the findings after the second that would make it longer than 200 characters", () => {

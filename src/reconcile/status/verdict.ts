@@ -1,6 +1,7 @@
 import { summarizeSteps } from "../../runtime/index.ts";
 import { sayObjects } from "../../text.ts";
-import type { PassResult } from "../pass/pass-result.ts";
+import type { PassResult, Sentence } from "../pass/pass-result.ts";
+import { formatMessage, joinFindings } from "./message.ts";
 
 /** The summary of a pass for the conditions. */
 export interface Verdict {
@@ -21,14 +22,6 @@ export interface Verdict {
 interface Words {
   readonly done: { readonly reason: string; readonly message: string };
   readonly unsaid: { readonly reason: string; readonly message: string };
-}
-
-/** Maximum length that keeps a status readable, in characters; Kubernetes allows 32,768. */
-const longest = 1024;
-
-/** Shortens a text that is too long for a status, with an ellipsis. */
-export function cut(text: string): string {
-  return text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
 }
 
 /**
@@ -52,25 +45,16 @@ type Progress = Omit<Verdict, "message" | "details"> & {
   readonly last: readonly string[];
 };
 
-/** What stands before each warning in a message. */
-export const warningMark = "; warning: ";
-
-/** Messages quote what users wrote, and that must not pass for a warning of the operator. */
-const withoutMark = (text: string) => text.replaceAll(warningMark, ", warning: ");
-
 /**
  * Combines all steps: the reason of the first unfinished step; then the harms, the messages of the
  * unfinished steps, and the warnings.
  */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
-  const warnings = (result.warnings ?? []).map(withoutMark);
-  // the warnings have their own room, so that a long message cannot push them out
-  const warning = warnings.length === 0 ? "" : `${warningMark}${cut(warnings.join(warningMark))}`;
   const join = (middle: readonly string[]) =>
-    `${cut(withoutMark([...first, ...middle, ...last].join("; ")))}${warning}`;
+    formatMessage([...first, ...middle, ...last], result.warnings ?? []);
   const tooLong = further.findIndex(
-    (_, index) => [...first, ...further.slice(0, index + 1)].join("; ").length > usual,
+    (_, index) => joinFindings([...first, ...further.slice(0, index + 1)]).length > usual,
   );
   const message = join(
     tooLong === -1
@@ -110,7 +94,7 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
   const others = unfinished.filter(
     ({ reason, message }) => message !== "" && harms.every((harm) => harm.reason !== reason),
   );
-  const said = sayOnce(others.map(({ message }) => message));
+  const said = sayOnce(others);
   const first = [...worst, ...said.slice(0, keptAfter(harms))];
   const [fallback = unsaid] = outcomes.flatMap((o) =>
     o.state === "notYet" ? (o.otherwise ?? []) : [],
@@ -130,13 +114,19 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
  * Each sentence once. Those that say the same about several pools become one:
  * `pool a (also b, c, d and 4 more) has …`.
  */
-function sayOnce(sentences: readonly string[]): string[] {
-  const parsed = [...new Set(sentences)].map((sentence) => {
-    const [start = "", pool = ""] = /^[Pp]ool ([^\s:]+)/.exec(sentence) ?? [];
-    return { start, pool, rest: sentence.slice(start.length) };
-  });
-  return [...Map.groupBy(parsed, ({ rest }) => rest)].map(([rest, [first, ...more]]) => {
+function sayOnce(sentences: readonly Sentence[]): string[] {
+  const all = sentences.map((each) => (typeof each === "string" ? { message: each } : each));
+  const distinct = new Map(all.map((each) => [each.message, each]));
+  const halves = [...distinct.values()].map(splitAfterPool);
+  return [...Map.groupBy(halves, ({ rest }) => rest)].map(([rest, [first, ...more]]) => {
     const also = more.length === 0 ? "" : ` (also ${sayObjects(more.map(({ pool }) => pool))})`;
     return `${first?.start ?? ""}${also}${rest}`;
   });
+}
+
+/** The sentence up to its pool's name, and the rest. Without that name, all of it is the rest. */
+function splitAfterPool({ message, pool }: Exclude<Sentence, string>) {
+  const at = pool === undefined ? -1 : message.indexOf(` ${pool}`);
+  const end = at === -1 ? 0 : at + ` ${pool}`.length;
+  return { pool: pool ?? "", start: message.slice(0, end), rest: message.slice(end) };
 }

@@ -12,6 +12,9 @@ import { TerminalError } from "./terminal-error.ts";
 import type { Trigger } from "./triggers.ts";
 import { createWorkQueue, type WorkQueue } from "./work-queue.ts";
 
+/** The log line about a late pass. A crash test that fails looks for it, to give a hint. */
+export const outOfTimeLine = "Pass exceeded its time limit; aborting its signal";
+
 /** Options of `createController`. */
 export interface ControllerOptions {
   /** The name in metrics and logs. */
@@ -159,7 +162,7 @@ export function createController(options: ControllerOptions): Controller {
         limitMs: reconcileTimeoutMs,
         onLate: () => {
           metrics.timedOut();
-          log.warn("Pass exceeded its time limit; aborting its signal", {
+          log.warn(outOfTimeLine, {
             ...request,
             limitMs: reconcileTimeoutMs,
           });

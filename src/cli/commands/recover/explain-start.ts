@@ -1,5 +1,6 @@
 import { sayHelp } from "../../../daemons/diagnosis/advice.ts";
-import { sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
+import { advisesRecovery } from "../../../daemons/diagnosis/last-words.ts";
+import { adviceOf, sayTroubles, type Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { explainFault, serveFromLastCopy } from "../../../reconcile/health/explain.ts";
 import { sayObjects } from "../../../text.ts";
 import type { Lack } from "./decide-start.ts";
@@ -66,8 +67,7 @@ function sayCause(obstacle: OsdObstacle, namespace: string): string {
  */
 export function explainTroubles(troubles: readonly Troubled[], now: number): string[] {
   const withoutRecovery = troubles.map(({ object, trouble }) => {
-    const advisesRecovery = sayHelp(trouble.help).includes("jackdaw recover");
-    const help = advisesRecovery ? "see the log of its Pod" : trouble.help;
+    const help = adviceOf(trouble).some(advisesRecovery) ? "see the log of its Pod" : trouble.help;
     return { object, trouble: { ...trouble, help } };
   });
   return sayTroubles(withoutRecovery, now, 10);

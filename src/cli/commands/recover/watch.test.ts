@@ -15,6 +15,8 @@ import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/cep
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { osdDump } from "../../../ceph/commands/osd.ts";
+import { advise, command } from "../../../daemons/diagnosis/advice.ts";
+import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
 import { Deployment, KubeError, keyOf, Node, Pod, type StoredKube } from "../../../kube/index.ts";
 import { disksAnnotation } from "../../../simkube/controllers/nodes.ts";
 import { newNode, runningNodeStatus, typedStore } from "../../../simkube/index.ts";
@@ -367,8 +369,11 @@ describe("the watch after a recovery", () => {
     expect(output).not.toContain("is recovered");
   });
 
-  test("never advises another recovery", () => {
-    const trouble = { what: "terminated", since: undefined, help: "run jackdaw recover" };
+  test.each([
+    ["a command", [advise("to restore the quorum", command`jackdaw recover`)]],
+    ["a known error", remedyFor("store.db/CURRENT: does not exist") ?? ""],
+  ])("never advises another recovery, as the remedy for %s does", (_source, help) => {
+    const trouble = { what: "terminated", since: undefined, help };
 
     expect(explainTroubles([{ object: "mon d", trouble }], 0)).toEqual([
       "mon d terminated; see the log of its Pod",

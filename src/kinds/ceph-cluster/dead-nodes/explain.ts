@@ -4,6 +4,7 @@ import { outOfService } from "../../../csi/observe/out-of-service.ts";
 import { advise, type Command, command, sayHelp } from "../../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../../daemons/diagnosis/trouble.ts";
 import { names } from "../../../daemons/names.ts";
+import { marks } from "../../../reconcile/status/message.ts";
 import { plural, sayObjects } from "../../../text.ts";
 import type { Hold } from "./decide.ts";
 import type { TakenEntry } from "./entries.ts";
@@ -21,12 +22,9 @@ export interface Stuck {
   readonly volumes: readonly string[];
 }
 
-/** How the warning about a node that keeps its volumes begins. */
-export const saySilent = (node: string): string => `node ${node} has not answered`;
-
 /** `hold` is undefined if the operator does not fence at all. */
 export function explainStuck({ node, since, volumes }: Stuck, hold?: Hold): string {
-  const what = `${saySilent(node)} since ${sayTime(since, Infinity)}, and no other node can mount its volumes ${sayObjects(volumes)}`;
+  const what = `${marks.silentNode(node)} since ${sayTime(since, Infinity)}, and no other node can mount its volumes ${sayObjects(volumes)}`;
   const byHand = `switch it off, then run kubectl taint node ${node} ${outOfService}=nodeshutdown:NoExecute, as ${page} describes`;
   if (hold === undefined) return `${what}; ${byHand}`;
   return `${what}; the operator does not fence it, because ${explainHold(hold)}; ${hold.type === "alive" ? "repair its kubelet, or " : "if you cannot wait, "}${byHand}`;

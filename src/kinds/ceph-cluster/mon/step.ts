@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import type { MonPort } from "../../../ceph/mon-host.ts";
-import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { imageOfDeployment } from "../../../daemons/image/daemon-images.ts";
 import { monPortOf } from "../../../daemons/known-mons.ts";
@@ -209,8 +209,8 @@ async function bringAbout(
       const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
         isStopped,
       });
-      const why = await rejectionOf(() => act.apply(Deployment, wanted));
-      if (why !== undefined) kept.push({ object, trouble: rejectionTrouble(why, monType.fields) });
+      const trouble = await troubleOfWrite(() => act.apply(Deployment, wanted), monType.fields);
+      if (trouble !== undefined) kept.push({ object, trouble });
     }
   }
   const claims = await ensureClaims(context, act, placed);

@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { visible } from "../../../ceph/quote.ts";
-import { advise, type Command, command, type Help } from "../../../daemons/diagnosis/advice.ts";
+import {
+  type Advice,
+  advise,
+  type Command,
+  command,
+  type Help,
+} from "../../../daemons/diagnosis/advice.ts";
 import { type ExitWords, explainExit } from "../../../daemons/diagnosis/explain-exit.ts";
 import {
   type AnswerCodes,
@@ -55,30 +61,34 @@ export function isDiskMissing(trouble: Trouble | undefined): boolean {
 export const requestCommand = (goal: "replace" | "remove", osd: number | string): Command =>
   command`kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
 
+/** A remedy, and then the `offer` to give the OSD up with this request. */
+const orGiveUp = (remedy: string, offer: string, request: Command): Advice => ({
+  ...advise(`${remedy}; ${offer}`, request),
+  firstResort: remedy,
+});
+
 const replaceIt = (first: string, osd: string) => [
-  advise(`${first}; if it is lost, replace the OSD`, requestCommand("replace", osd)),
+  orGiveUp(first, "if it is lost, replace the OSD", requestCommand("replace", osd)),
 ];
 
 /** The kernel keeps a device decrypted after its OSD has stopped, until the node reboots. */
 const helpWithPassphrase = (restore: string, osd: string) => [
   advise("do not reboot its node, whose open device may be the last access to the data"),
-  advise(
-    `${restore}; only if it is lost and the device is closed, replace the OSD`,
+  orGiveUp(
+    restore,
+    "only if it is lost and the device is closed, replace the OSD",
     requestCommand("replace", osd),
   ),
 ];
 
-/**
- * The help without its offers to remove or replace this OSD. Each such offer in this file is the
- * last clause of its step, so the remedy before it stays.
- */
+/** The help without its offers to remove or replace this OSD. The remedy before each stays. */
 export function withoutRemoval(help: Help, osd: number): Help {
   if (typeof help === "string") return help;
   const requests = [requestCommand("remove", osd), requestCommand("replace", osd)];
   const isRequest = (offered: Command): boolean =>
     requests.some((request) => isDeepStrictEqual(request, offered));
   return help.map((step) =>
-    step.commands?.some(isRequest) === true ? advise(step.text.replace(/; [^;]*$/, "")) : step,
+    step.commands?.some(isRequest) === true ? advise(step.firstResort ?? step.text) : step,
   );
 }
 
@@ -144,8 +154,9 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
       return {
         what: `${visible(answer.device)} contains OSD ${answer.osd}, but has lost the label in its first block`,
         help: [
-          advise(
-            "keep it: ceph-bluestore-tool repair restores the label from its copies; or replace the OSD",
+          orGiveUp(
+            "keep it: ceph-bluestore-tool repair restores the label from its copies",
+            "or replace the OSD",
             requestCommand("replace", answer.osd),
           ),
         ],
@@ -170,8 +181,9 @@ function sayAnswer(answer: Answer): ExitWords {
       return {
         what: `no device on node ${answer.node} contains OSD ${answer.osd} (uuid ${answer.uuid})${was}`,
         help: [
-          advise(
-            "reattach the disk; if it is lost, remove the OSD",
+          orGiveUp(
+            "reattach the disk",
+            "if it is lost, remove the OSD",
             requestCommand("remove", answer.osd),
           ),
         ],

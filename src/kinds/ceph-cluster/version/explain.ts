@@ -4,7 +4,7 @@ import {
   formatCephVersion,
 } from "../../../ceph/ceph-version.ts";
 import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
-import { remedyFor } from "../../../daemons/diagnosis/last-words.ts";
+import { lastWords, remedyFor, remedyForExitCode } from "../../../daemons/diagnosis/last-words.ts";
 import { sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
 import { sayFault } from "../../../hazards/version-rules.ts";
@@ -23,8 +23,10 @@ export function sayDetecting(
   const head = `Detecting Ceph version of ${image}`;
   if (trouble === undefined) return head;
   const message = `${head}: Job ${names.versionJob} ${sayTrouble(trouble, now)}`;
-  const hasFailedSomehow =
-    againMs !== undefined && isRejected !== true && remedyFor(trouble.detail) === undefined;
+  const { detail, exit } = trouble;
+  const hasNoWords = lastWords(exit?.message) === undefined;
+  const remedy = remedyFor(detail) ?? (hasNoWords ? remedyForExitCode(exit?.code) : undefined);
+  const hasFailedSomehow = againMs !== undefined && isRejected !== true && remedy === undefined;
   return hasFailedSomehow
     ? `${message}; is it a Ceph image? The operator retries every ${jobRetryMs / 1000} s`
     : message;

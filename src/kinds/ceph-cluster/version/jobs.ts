@@ -2,7 +2,7 @@
 // those that try it on the nodes.
 
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
-import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
@@ -12,7 +12,6 @@ import {
   Job,
   jobRetryMs,
   type Named,
-  rejectionOf,
   retryAfter,
   type Stored,
 } from "../../../kube/index.ts";
@@ -33,10 +32,9 @@ export async function keepAsking(
 ): Promise<Unanswered> {
   const [job] = named(world.jobs, wanted.metadata.name);
   if (job === undefined) {
-    const why = await rejectionOf(() => act.kube.apply(Job, wanted, { fieldManager }));
-    return why === undefined
-      ? {}
-      : { trouble: rejectionTrouble(why, versionFields), againMs: jobRetryMs, isRejected: true };
+    const apply = () => act.kube.apply(Job, wanted, { fieldManager });
+    const trouble = await troubleOfWrite(apply, versionFields);
+    return trouble === undefined ? {} : { trouble, againMs: jobRetryMs, isRejected: true };
   }
   const isOther =
     requestedImageOf(job) !== world.context.spec.image || isOutdated(job, wanted, world, applier);

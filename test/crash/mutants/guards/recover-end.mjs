@@ -74,6 +74,11 @@ export const mutants = [
     ["recover-end-hides-obstacles", "names the trouble", "causes.length > 0", "false"],
   ]),
   ...inFile("src/cli/commands/recover/explain-start.ts", test, [
-    ["recover-end-advises-itself", "never advises", "advisesRecovery ?", "false ?"],
+    [
+      "recover-end-advises-itself",
+      "never advises",
+      "adviceOf(trouble).some(advisesRecovery) ?",
+      "false ?",
+    ],
   ]),
 ];

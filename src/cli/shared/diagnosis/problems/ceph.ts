@@ -5,6 +5,7 @@ import { type CephCluster, isExternal } from "../../../../api/ceph-cluster/ceph-
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { parseFault } from "../../../../reconcile/status/message.ts";
 import { quoteCode } from "../../findings/catalog.ts";
 import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
@@ -132,12 +133,12 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
 function stoppedClientProblems(seen: Observed): Problem[] {
   return (seen.cluster?.status?.stoppedClients ?? []).map(({ reason, message, pools }): Problem => {
     const claims = pools === undefined ? allClaims(seen) : claimsInPools(seen, pools);
-    const [summary = message, ...remedies] = message.split("; ");
+    const { what: summary, remedies } = parseFault(message);
     return {
       severity: pools === undefined || claims.length > 0 ? "outage" : "fault",
       code: quoteCode(reason),
       summary,
-      detail: remedies.join("; "),
+      detail: remedies,
       claims,
       help: [helpIfExternal],
       fallback: advise("for details", command`ceph health detail`),

@@ -10,6 +10,7 @@ import {
   type StoreCertificate,
 } from "../../../../kinds/ceph-object-store/certificate.ts";
 import { helpToRenew, sayExpiry } from "../../../../kinds/ceph-object-store/explain.ts";
+import { hasFinding } from "../../../../reconcile/status/message.ts";
 import { known } from "../../cluster/fact.ts";
 import { aboutObject } from "../../findings/finding.ts";
 import { operatorProgram, operatorState } from "../../rules/operator.ts";
@@ -56,7 +57,7 @@ function expiryProblem(
   const expiry = expiryOf(certificate, seen.now);
   if (expiry === undefined) return undefined;
   const words = sayExpiry({ ...certificate, ...expiry });
-  const isToldByOperator = message.includes(words) && !isOperatorDown(seen);
+  const isToldByOperator = hasFinding(message, words) && !isOperatorDown(seen);
   if (isToldByOperator) return undefined;
   const restart = advise("then restart the RGWs", ...restartsOf(seen, object.metadata.name));
   return {

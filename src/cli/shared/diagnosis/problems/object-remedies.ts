@@ -20,6 +20,7 @@ import { healthReasons } from "../../../../reconcile/health/reasons.ts";
 import { rightsCommand } from "../../../../reconcile/pass/without-right.ts";
 import { commonReasons } from "../../../../reconcile/status/common-reasons.ts";
 import type { Meaning, Meanings } from "../../../../reconcile/status/meanings.ts";
+import { isAboutMovingData } from "../../../../reconcile/status/message.ts";
 import { adviseAfterRollback, adviseEdit } from "../../findings/source.ts";
 import { isRook, operatorLog } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
@@ -202,7 +203,7 @@ function endedMoveReportedAt({ ceph, cluster }: Observed, reason: string): numbe
   const { details = {}, lastChecked } = cluster?.status?.ceph ?? {};
   // each write of the status renews that time, so it counts only while the status tells of the move
   const wasEmptying =
-    reason === "RemovingOSDs" && cluster?.status?.message?.includes("left to move");
+    reason === "RemovingOSDs" && isAboutMovingData(cluster?.status?.message ?? "");
   return wasEmptying || "PG_DEGRADED" in details ? timeOf(lastChecked) : undefined;
 }
 

@@ -5,12 +5,16 @@ import { ObjectBucketClaim } from "../../../../api/object-bucket-claim/object-bu
 import { advise } from "../../../../daemons/diagnosis/advice.ts";
 import { remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
 import { appOf } from "../../../../daemons/labels.ts";
-import { apps, saySilent } from "../../../../kinds/ceph-cluster/for-commands.ts";
-import { mirroringWarningStart } from "../../../../pools/mirroring/explain.ts";
-import { explainFault, formatFault } from "../../../../reconcile/health/explain.ts";
+import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { sayRemedies } from "../../../../reconcile/health/explain.ts";
 import { healthReasons } from "../../../../reconcile/health/reasons.ts";
-import { servedWithout } from "../../../../reconcile/health/spare-daemons.ts";
-import { warningMark } from "../../../../reconcile/status/verdict.ts";
+import {
+  hasRemedies,
+  isAboutAbsentDaemons,
+  isAboutMirroring,
+  isAboutSilentNode,
+  parseMessage,
+} from "../../../../reconcile/status/message.ts";
 import { plural } from "../../../../text.ts";
 import { quoteCode } from "../../findings/catalog.ts";
 import { aboutObject, saySubjects } from "../../findings/finding.ts";
@@ -235,29 +239,26 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   const cluster = seen.cluster ?? { spec: {} };
   // an object names only its own pools, so the operator's sentences about a fault have just their
   // remedy in common
-  const remedies = faultsOf(seen).map((fault) =>
-    formatFault(fault, cluster).slice(explainFault(fault, cluster).what.length),
-  );
+  const remedies = faultsOf(seen).map((fault) => sayRemedies(fault, cluster));
   const isNew = (warning: string) =>
-    !warning.startsWith(servedWithout) &&
-    !warning.startsWith(mirroringWarningStart) &&
-    !remedies.some((remedy) => warning.endsWith(remedy));
+    !isAboutAbsentDaemons(warning) &&
+    !isAboutMirroring(warning) &&
+    !remedies.some((ofFault) => hasRemedies(warning, ofFault));
   // the command reports hazards itself, with their codes
-  const ofHazards = hazardsOf(seen).map(
-    ({ severity, inStatus }) => `${severity === "warning" ? warningMark : "; "}${inStatus}`,
-  );
-  const ofOutages = (seen.cluster?.status?.stoppedClients ?? []).map(
-    ({ message }) => `; ${message}`,
-  );
+  const ofHazards = hazardsOf(seen).map(({ severity, inStatus }) => ({
+    text: inStatus,
+    isWarning: severity === "warning",
+  }));
+  const ofOutages = (seen.cluster?.status?.stoppedClients ?? []).map(({ message }) => ({
+    text: message,
+    isWarning: false,
+  }));
+  const known = [...ofHazards, ...ofOutages];
   const told = states.flatMap((state) => {
     const { definition, object, isReady, message } = state;
-    const rest = [...ofHazards, ...ofOutages].reduce(
-      (text, said) => text.replace(said, ""),
-      message,
-    );
-    const [verdict = "", ...warnings] = rest.split(warningMark);
-    const done = `${definition.traits.done(object).message}; `;
-    const remarks = isReady && verdict.startsWith(done) ? [verdict.slice(done.length)] : [];
+    const parsed = parseMessage(message, { done: definition.traits.done(object).message, known });
+    const { warnings } = parsed;
+    const remarks = isReady && parsed.remarks !== undefined ? [parsed.remarks] : [];
     return [
       ...warnings
         .filter(isNew)
@@ -273,7 +274,7 @@ function sideProblems(seen: Observed, states: readonly ObjectState[]): Problem[]
   return [...Map.groupBy(told, ({ text }) => text).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const { severity, code, state, text } = first;
-    const silent = seen.nodes.filter(({ metadata }) => text.startsWith(saySilent(metadata.name)));
+    const silent = seen.nodes.filter(({ metadata }) => isAboutSilentNode(text, metadata.name));
     return [
       {
         severity,

@@ -1,7 +1,11 @@
 // From the troubles that the operator's diagnosis finds to problems.
 
 import { type Advice, advise } from "../../../../daemons/diagnosis/advice.ts";
-import { lastWords, remedyFor } from "../../../../daemons/diagnosis/last-words.ts";
+import {
+  lastWords,
+  remedyFor,
+  remedyForExitCode,
+} from "../../../../daemons/diagnosis/last-words.ts";
 import { adviceOf, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import type { Node, Pod, Stored } from "../../../../kube/index.ts";
 import { sayObjects } from "../../../../text.ts";
@@ -52,17 +56,17 @@ export function groupTroubles<T extends Troubled>(
   });
 }
 
+const wordsOfCrash = /Caught signal|FAILED ceph_assert|ceph_abort_msg|what\(\): /;
+
 /** What the way in which a program has ended says, if its error has no remedy of its own. */
-const ofExits: readonly (readonly [end: RegExp, help: string])[] = [
-  [
-    /Caught signal|FAILED ceph_assert|ceph_abort_msg|what\(\): |^exit code 13[49]\b/,
-    "Ceph itself has crashed, from a bug in this release or from damaged data: search tracker.ceph.com for the error, and try the newest patch release",
-  ],
-  [
-    /^exit code 137\b/,
-    "something has killed it, such as its node for lack of memory: check the node's kernel log",
-  ],
-];
+function guessCause({ exit, detail = "" }: Trouble): string | undefined {
+  // 128 plus the signal: 134 is SIGABRT, 139 SIGSEGV, and 137 SIGKILL
+  if (wordsOfCrash.test(detail) || exit?.code === 134 || exit?.code === 139)
+    return "Ceph itself has crashed, from a bug in this release or from damaged data: search tracker.ceph.com for the error, and try the newest patch release";
+  return exit?.code === 137
+    ? "something has killed it, such as its node for lack of memory: check the node's kernel log"
+    : undefined;
+}
 
 /**
  * Whether a container has ended with an error that has no remedy. The answer of one of the
@@ -74,8 +78,7 @@ export function isUnknownExit({ exit, isAnswer = false }: Trouble): boolean {
 
 /** What the way in which a container has ended suggests. */
 function hintsForExit(trouble: Trouble): Advice[] {
-  const { exit, detail = "" } = trouble;
-  if (exit === undefined || !isUnknownExit(trouble)) return [];
-  const hint = remedyFor(exit.how) ?? ofExits.find(([end]) => end.test(detail))?.[1];
+  if (!isUnknownExit(trouble)) return [];
+  const hint = remedyForExitCode(trouble.exit?.code) ?? guessCause(trouble);
   return hint === undefined ? [] : [advise(hint)];
 }

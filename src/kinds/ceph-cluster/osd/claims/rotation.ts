@@ -1,4 +1,4 @@
-import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { appLabels } from "../../../../daemons/labels.ts";
 import { belongingTo, labelled, named } from "../../../../daemons/lookups.ts";
@@ -12,7 +12,6 @@ import {
   isApplied,
   type Job,
   type Named,
-  rejectionOf,
 } from "../../../../kube/index.ts";
 import { lazyProgram } from "../../../../scripts/python-program.ts";
 import type { Act } from "../../pass/act.ts";
@@ -121,9 +120,9 @@ export async function ensureRotations(
     if (schedule === undefined && current !== undefined)
       await deleteStored(act.kube, CronJob, current, { propagationPolicy: "Background" });
     if (!wanted || (current !== undefined && isApplied(wanted, current, applier))) continue;
-    const why = await rejectionOf(() => act.apply(CronJob, wanted));
-    if (why !== undefined)
-      rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble: rejectionTrouble(why) });
+    const trouble = await troubleOfWrite(() => act.apply(CronJob, wanted));
+    if (trouble !== undefined)
+      rejected.push({ object: `CronJob ${wanted.metadata.name}`, trouble });
   }
   return rejected;
 }

@@ -1,6 +1,6 @@
 import { claimRoles } from "../../../../api/ceph-cluster/device-sets.ts";
 import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
-import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import { applier } from "../../../../daemons/names.ts";
 import { reloaderIgnore } from "../../../../daemons/pod/not-reloaded.ts";
@@ -18,7 +18,6 @@ import {
   PersistentVolumeClaim,
   parseQuantity,
   podsOfJob,
-  rejectionOf,
   Secret,
   type Stored,
 } from "../../../../kube/index.ts";
@@ -91,10 +90,9 @@ export async function ensureClaims(
   const slots = sets.flatMap((set) => slotsOf(fsid, set, all, osds));
   const rejected: Troubled[] = [];
   const write: Write = async (kind, name, request) => {
-    const why = await rejectionOf(request);
-    if (why !== undefined)
-      rejected.push({ object: `${kind.kind} ${name}`, trouble: rejectionTrouble(why) });
-    return why === undefined;
+    const trouble = await troubleOfWrite(request);
+    if (trouble !== undefined) rejected.push({ object: `${kind.kind} ${name}`, trouble });
+    return trouble === undefined;
   };
   for (const slot of slots) await maintainClaims(world, act, slot, write);
   const open = slots.filter(

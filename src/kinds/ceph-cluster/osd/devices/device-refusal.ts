@@ -77,6 +77,8 @@ export interface ExplainedRefusal {
   readonly what: string;
   readonly help: string;
   readonly isOwn: boolean;
+  /** Set if the remedy is to wipe the device, without a reason for caution. */
+  readonly needsWipe?: true;
 }
 
 const wipe = "wipe it (wipefs --all, or talosctl wipe disk) if nothing on it is needed";
@@ -84,6 +86,11 @@ const keep = "keep it, and use an empty disk instead";
 const another = "use a whole disk or a partition instead";
 
 const say = (what: string, help: string): ExplainedRefusal => ({ what, help, isOwn: false });
+
+const sayToWipe = (what: string, help = wipe): ExplainedRefusal => ({
+  ...say(what, help),
+  needsWipe: true,
+});
 
 /** The same for an error of Ceph or the system, which may have a remedy of its own. */
 const sayError = (what: string, error: string, help: string): ExplainedRefusal =>
@@ -195,18 +202,25 @@ type Content = Extract<DeviceRefusal, { code: (typeof contentCodes)[number] }>;
 export const isContent = (refusal: DeviceRefusal): refusal is Content =>
   contentCodes.some((code) => code === refusal.code);
 
-/** Signatures of devices that look unused, and are not. */
-const helpWithSignature = (name: string) =>
-  name === "mpath_member"
-    ? "do not wipe it: it is a path of a multipath device; use that device (multipath -ll) instead"
-    : name === "crypto_LUKS"
-      ? `it may be the volume of an encrypted OSD; ${wipe}, and no PersistentVolume uses it`
-      : wipe;
+/** Some signatures belong to devices that look unused, and are not. `more` follows a remedy with a wipe. */
+function saySignature(what: string, name: string, more = ""): ExplainedRefusal {
+  if (name === "mpath_member")
+    return say(
+      what,
+      "do not wipe it: it is a path of a multipath device; use that device (multipath -ll) instead",
+    );
+  if (name === "crypto_LUKS")
+    return say(
+      what,
+      `it may be the volume of an encrypted OSD; ${wipe}, and no PersistentVolume uses it${more}`,
+    );
+  return sayToWipe(what, `${wipe}${more}`);
+}
 
 function explainContent(content: Content): ExplainedRefusal {
   switch (content.code) {
     case "partitions":
-      return say(`has partitions (${content.names})`, wipe);
+      return sayToWipe(`has partitions (${content.names})`);
     case "held":
       // the kernel refuses to wipe it before that
       return say(
@@ -221,25 +235,23 @@ function explainContent(content: Content): ExplainedRefusal {
         "use the whole disk, or create a GPT on it if nothing on it is needed",
       );
     case "ambivalent":
-      return say(`has ambiguous signatures (blkid: ${content.words})`, wipe);
+      return sayToWipe(`has ambiguous signatures (blkid: ${content.words})`);
     case "fileSystem":
-      return say(
+      return sayToWipe(
         `has ${/^[aeioux]/.test(content.name) ? "an" : "a"} ${content.name} file system`,
-        wipe,
       );
     case "signature":
-      return say(`has a signature of ${content.name}`, helpWithSignature(content.name));
+      return saySignature(`has a signature of ${content.name}`, content.name);
     case "signatureFields":
-      return say(`has a signature (${content.names})`, wipe);
+      return sayToWipe(`has a signature (${content.names})`);
     case "udevSignature":
-      return say(
+      return saySignature(
         `has a signature of ${content.name}, according to the node's udev`,
-        content.name === "mpath_member"
-          ? helpWithSignature(content.name)
-          : `${helpWithSignature(content.name)}; if it is already wiped, run udevadm trigger on the node`,
+        content.name,
+        "; if it is already wiped, run udevadm trigger on the node",
       );
     case "partitionTable":
-      return say(`has a partition table (${content.name})`, wipe);
+      return sayToWipe(`has a partition table (${content.name})`);
   }
 }
 
@@ -281,9 +293,8 @@ function explainOsdParts(part: OsdPart): ExplainedRefusal {
         isOwn: true,
       };
     case "unfinished":
-      return say(
+      return sayToWipe(
         "has a BlueStore label without a cluster fsid, left by an OSD whose creation was interrupted",
-        wipe,
       );
     case "companion":
       return say(
@@ -453,7 +464,7 @@ export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal 
   if (refusal.code === "removed") return deleteIt("if you have removed that OSD");
   if (refusal.code === "foreign")
     return deleteIt(`${wayBack}; only if nobody needs that cluster's data`);
-  return explained.help.startsWith(wipe) ? deleteIt("if nothing on it is needed") : explained;
+  return explained.needsWipe === true ? deleteIt("if nothing on it is needed") : explained;
 }
 
 /** Reports that a search for new devices on a node failed; `now` in milliseconds since 1970. */

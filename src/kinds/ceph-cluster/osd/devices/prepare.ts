@@ -2,7 +2,7 @@ import { selectsAnything } from "../../../../api/ceph-cluster/device-selection.t
 import type { CephxKeyType } from "../../../../ceph/cephx-key.ts";
 import { mkfsDefaultsOf } from "../../../../ceph/known-faults.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
-import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble, Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 import type { CephImage } from "../../../../daemons/image/daemon-images.ts";
 import { appOf } from "../../../../daemons/labels.ts";
@@ -18,7 +18,6 @@ import {
   jobRetryMs,
   type Named,
   podsOfJob,
-  rejectionOf,
   retryAfter,
   type Stored,
 } from "../../../../kube/index.ts";
@@ -263,15 +262,18 @@ async function askAgain(
 
 /** Creates a Job that prepares OSDs. */
 export async function startJob(act: Act, job: Named<Job>): Promise<Preparation> {
-  const why = await rejectionOf(() => act.kube.apply(Job, job, { fieldManager }));
-  return why === undefined
+  const trouble = await troubleOfWrite(
+    () => act.kube.apply(Job, job, { fieldManager }),
+    prepareFields,
+  );
+  return trouble === undefined
     ? { state: "preparing", hasStarted: true }
-    : { state: "failed", troubled: rejectedJob(job, why), recheckAfterMs: jobRetryMs };
+    : { state: "failed", troubled: rejectedJob(job, trouble), recheckAfterMs: jobRetryMs };
 }
 
 /** A Job that the API server rejects, for example because of a policy or a quota. */
-function rejectedJob({ metadata: { name } }: Named<Job>, why: string): Troubled {
-  return { object: `Job ${name}`, trouble: rejectionTrouble(why, prepareFields) };
+function rejectedJob({ metadata: { name } }: Named<Job>, trouble: Trouble): Troubled {
+  return { object: `Job ${name}`, trouble };
 }
 
 /** What to report about a node's Jobs in addition to their findings. */
@@ -300,11 +302,12 @@ export async function lookAgain(
   const rejected: Troubled[] = [];
   for (const job of due) {
     if (mayStart <= 0) break;
-    const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
-    if (why === undefined) {
+    const create = () => createOnce(() => act.kube.create(Job, job));
+    const trouble = await troubleOfWrite(create, prepareFields);
+    if (trouble === undefined) {
       act.log.info("inspecting a node's devices again", { job: job.metadata.name });
       mayStart -= 1;
-    } else rejected.push(rejectedJob(job, why));
+    } else rejected.push(rejectedJob(job, trouble));
   }
   return rejected;
 }

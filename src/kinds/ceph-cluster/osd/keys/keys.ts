@@ -1,6 +1,6 @@
 import type { OsdMap } from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
-import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { belongingTo } from "../../../../daemons/lookups.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
@@ -12,7 +12,6 @@ import {
   Job,
   type Pod,
   podsOfJob,
-  rejectionOf,
   retryAfter,
   type Stored,
 } from "../../../../kube/index.ts";
@@ -73,14 +72,11 @@ export async function ensureOsdKeys(
       if (found !== undefined) findings.set(osd.id, found);
     } else if (endedAt !== undefined && running < mostAtATime) {
       running += 1;
-      const why = await rejectionOf(() =>
-        createOnce(() => act.kube.create(Job, keyJob(context, osd, image))),
-      );
+      const create = () => createOnce(() => act.kube.create(Job, keyJob(context, osd, image)));
+      const trouble = await troubleOfWrite(create, prepareFields);
       findings.set(
         osd.id,
-        why === undefined
-          ? { type: "comparing" }
-          : { type: "failed", trouble: rejectionTrouble(why, prepareFields) },
+        trouble === undefined ? { type: "comparing" } : { type: "failed", trouble },
       );
     }
   }

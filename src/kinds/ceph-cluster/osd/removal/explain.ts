@@ -3,6 +3,7 @@ import { visible } from "../../../../ceph/quote.ts";
 import { sayTrouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { sayMonRequest } from "../../../../daemons/mon-request.ts";
 import { sayBuiltinMgr } from "../../../../hazards/explain-node-loss.ts";
+import { marks } from "../../../../reconcile/status/message.ts";
 import { plural, sayObjects } from "../../../../text.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -82,7 +83,7 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
     case "cancelling":
       return "cancelled, marking it in again";
     case "draining":
-      if (stage.pgsLeft !== undefined) return `${stage.pgsLeft} PGs are left to move`;
+      if (stage.pgsLeft !== undefined) return `${stage.pgsLeft} PGs are ${marks.leftToMove}`;
       return stage.isUp
         ? "waiting for a mgr"
         : "it is down, and Ceph has not restored all copies of its data yet";

@@ -8,7 +8,7 @@ import {
 } from "../../../../ceph/commands/osd.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
-import { rejectionTrouble } from "../../../../daemons/diagnosis/rejection-trouble.ts";
+import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { appOf, nodeLabel } from "../../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../../daemons/pod/context.ts";
@@ -24,7 +24,6 @@ import {
   keyOf,
   type Pod,
   podsOfJob,
-  rejectionOf,
   type Stored,
 } from "../../../../kube/index.ts";
 import { objectDependents } from "../../../../reconcile/deletion/dependents.ts";
@@ -205,10 +204,9 @@ async function begin(world: World, act: Act, subject: Subject): Promise<RemovalS
     hostname: lastNodeOf(world, osd),
     wasOut: isOut(subject.dump, osd.uuid),
   });
-  const why = await rejectionOf(() => createOnce(() => act.kube.create(Job, job)));
-  return why === undefined
-    ? { type: "beginning" }
-    : { type: "wiping", trouble: rejectionTrouble(why, prepareFields) };
+  const create = () => createOnce(() => act.kube.create(Job, job));
+  const trouble = await troubleOfWrite(create, prepareFields);
+  return trouble === undefined ? { type: "beginning" } : { type: "wiping", trouble };
 }
 
 /** The node that has an OSD's devices now. */

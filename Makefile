@@ -36,7 +36,7 @@ node_modules/.package-lock.json: package-lock.json package.json
 demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing but Node; ARGS="--nodes 100 --osds-per-node 10", ARGS=--once
 	@exec node dist/main.mjs demo $(ARGS)
 
-left_out = make test leaves out most tests of the operator and of the commands, and the checks for unused code and spelling; make test-all runs them too
+left_out = make test leaves out the crash tests, most tests of the operator and of the commands, and the checks for unused code and spelling; make test-all runs them too
 
 .PHONY: test
 test: install ## runs lint, types and the quick tests: the library, the pages, and each kind up to Ready; ends with "N passed, N failed"

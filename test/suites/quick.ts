@@ -23,6 +23,9 @@ export const quickPaths: readonly string[] = [
   "test/repository.test.ts",
 ];
 
+/** It runs its controller once for each fault, which takes up to 20 s. */
+const isCrashTest = (file: string) => file.endsWith("/crash.test.ts");
+
 /** Whether `make test` runs the test file with this path in the repository. */
 export const isQuick = (file: string): boolean =>
-  quickPaths.some((path) => file === path || file.startsWith(`${path}/`));
+  !isCrashTest(file) && quickPaths.some((path) => file === path || file.startsWith(`${path}/`));

@@ -19,6 +19,7 @@ const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
     "src/ceph",
     "src/csi",
     "src/daemons",
+    "src/examples",
     "src/pools",
     "src/reconcile",
     "src/rgw",

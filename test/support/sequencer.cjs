@@ -2,7 +2,7 @@
 // run, jest begins with the largest files.
 const { default: Sequencer } = require("@jest/test-sequencer");
 
-const takesLong = /\.suite\.ts$|\/crash\.test\.ts$|\/test\/(?:why-not\/|isolation\.)/;
+const takesLong = /\.suite\.ts$|\/test\/(?:why-not\/|isolation\.)/;
 
 module.exports = class SlowFirst extends Sequencer {
   sort(tests) {

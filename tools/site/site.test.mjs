@@ -116,6 +116,7 @@ for (const [words, section] of [
   ["remove osd", "disks/replace.html#replace-or-remove-an-osd"],
   ["uninstall", "operate/uninstall.html#stop-or-uninstall-the-operator"],
   ["tear down", "operate/uninstall.html#stop-or-uninstall-the-operator"],
+  ["HEALTH_WARN", "reference/health-checks.html#health-checks"],
   ["S3", "storage/object-storage.html#s3-object-storage"],
   ["monitor died", "troubleshoot/mons.html#one-mon-is-down"],
   ["monitoring", "monitoring.html#monitoring-with-prometheus-and-grafana"],
@@ -133,6 +134,41 @@ for (const [words, section] of [
       assert.ok(found.slice(0, 3).includes(site + section), found.join("\n"));
     }));
 }
+
+for (const [former, present] of [
+  ["volumes.html", "storage/volumes.html"],
+  ["volumes.html#resize-a-pvc", "storage/volumes.html#resize-a-pvc"],
+  ["disasters.html#which-store-counts", "recover/refusals.html#which-store-counts"],
+  [
+    "disasters.html#a-deleted-claim",
+    "recover/cancel-a-deletion.html#a-deleted-pvc-of-a-mon-or-an-osd",
+  ],
+  ["troubleshooting.html#it-is-slow", "troubleshoot/slow.html"],
+  ["operating.html#what-to-save", "operate/back-up.html#what-to-save"],
+  ["disasters.html#disasters", "disasters.html#disasters"],
+]) {
+  test(`the address ${former} leads to ${present}`, () =>
+    withPage({ viewport: desktop }, async (page) => {
+      await page.goto(site + former, { waitUntil: "commit" });
+      await page.locator("h1").waitFor();
+      await page.waitForLoadState("networkidle");
+
+      assert.equal(page.url(), site + present);
+    }));
+}
+
+test("the sidebar shows the current page, and a long command stays in its box", () =>
+  withPage({ viewport: desktop }, async (page) => {
+    const address = addressOf("docs/sites/fail-over.md");
+    await page.goto(new URL(address, site).href, { waitUntil: "networkidle" });
+
+    const entry = await page.locator(`.VPSidebar a[href="${address}"]`).boundingBox();
+    assert.ok(entry.y > 0 && entry.y < desktop.height, `the entry is at ${entry.y}`);
+    const hidden = await page
+      .locator(".language-sh pre")
+      .evaluateAll((boxes) => boxes.map((box) => box.scrollWidth - box.clientWidth));
+    assert.equal(Math.max(...hidden), 0);
+  }));
 
 test("a link to a manifest shows that file", () =>
   withPage({ viewport: desktop }, async (page) => {

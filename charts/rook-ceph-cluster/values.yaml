@@ -6,7 +6,7 @@ operatorNamespace: rook-ceph
 clusterName:
 # Text that is added to ceph.conf. Prefer cephClusterSpec.cephConfig.
 configOverride:
-# Kubernetes refuses to delete the namespace and the CRDs while the CephCluster exists. See docs/disasters.md.
+# Kubernetes refuses to delete the namespace and the CRDs while the CephCluster exists. See docs/recover/prevent-a-deletion.md.
 # Argo CD then prunes no pool, file system, object store or StorageClass.
 deletionProtection: false
 # An upgrade, rollback or uninstallation by Helm or Flux deletes neither the CephCluster nor a pool, file system, object store or class.

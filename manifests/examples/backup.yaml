@@ -1,4 +1,4 @@
-# Saves what a recovery needs, every hour; see "Back up" in docs/operating.md. It is no backup of the data in Ceph. Replace three things:
+# Saves what a recovery needs, every hour; see docs/operate/back-up.md. It is no backup of the data in Ceph. Replace three things:
 #   PUBLIC_KEY    by what `jackdaw backup --new-key FILE` prints. Keep that file outside Kubernetes: the CronJob does not need it
 #   the image     by the operator's
 #   the volume    by one that outlives this Ceph and this Kubernetes, and that the user 2016 can write to

@@ -8,8 +8,8 @@ For administrators: every alert, and what to do about it. [Monitoring](../monito
 
 ## Alerts about Ceph
 
-Begin with [\`jackdaw status\`](../troubleshooting.md#start-with-jackdaw-status). Run the \`ceph\` commands with
-[\`jackdaw tools\`](../operating.md#run-cephs-commands), or in the toolbox: \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
+Begin with [\`jackdaw status\`](../troubleshoot/status.md). Run the \`ceph\` commands with
+[\`jackdaw tools\`](../operate/check-the-cluster.md#run-cephs-commands-with-or-without-the-toolbox), or in the toolbox: \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
 
 ${alertTable(alertsOf("prometheus-ceph-rules"))}
 ## Alerts about the operator

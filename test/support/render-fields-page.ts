@@ -16,7 +16,7 @@ If a spec sets a field that has no effect yet, the status and an event name the 
 The status, but no event, names obsolete fields: Rook ignores them as well, or this operator does not need them.
 
 In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. A field includes all fields below it
-that have no row of their own. [Removing a setting](../operating.md#remove-a-setting) explains the column "after removal".
+that have no row of their own. [Removing a setting](../operate/settings.md#remove-a-setting) explains the column "after removal".
 ${crds.map(sectionOf).join("")}`;
 }
 

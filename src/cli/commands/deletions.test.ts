@@ -119,7 +119,7 @@ describe("while claims of daemons are being deleted", () => {
 
     await retainAll(scene);
     expect(remediesOf(await look(scene))).toMatch(
-      /^create each again.*#a-deleted-claim.*scale deployment rook-ceph-mgr-b/s,
+      /^create each again.*#a-deleted-pvc.*scale deployment rook-ceph-mgr-b/s,
     );
   });
 
@@ -162,7 +162,9 @@ test("in a namespace that is being deleted, status and recover name the way back
   expect(status.problems[0]?.detail).toBe(
     "it waits for the finalizers of CephCluster rook-ceph, and no operator was found to remove them",
   );
-  expect(remediesOf(status)).toContain("docs/disasters.md#a-deleted-namespace");
+  expect(remediesOf(status)).toContain("docs/recover/cancel-a-deletion.md#a-deleted-namespace");
   for (const isDryRun of [true, false])
-    await expect(scene.run({ isDryRun })).rejects.toThrow("docs/disasters.md#a-deleted-namespace");
+    await expect(scene.run({ isDryRun })).rejects.toThrow(
+      "docs/recover/cancel-a-deletion.md#a-deleted-namespace",
+    );
 });

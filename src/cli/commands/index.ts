@@ -32,7 +32,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "show what is wrong with a cluster, and what to do",
     details:
-      "It changes nothing. It exits with 0 if there are at most warnings, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/troubleshooting.md.",
+      "It changes nothing. It exits with 0 if there are at most warnings, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/troubleshoot/status.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
@@ -434,7 +434,7 @@ export const commands = {
     group: "Repair",
     summary: "save what a recovery needs in one encrypted file",
     details:
-      "The file has keys, passphrases of disks, settings, Ceph's objects and PersistentVolumes, but not the data in Ceph. It is encrypted with age. See docs/operating.md.",
+      "The file has keys, passphrases of disks, settings, Ceph's objects and PersistentVolumes, but not the data in Ceph. It is encrypted with age. See docs/operate/back-up.md.",
     flags: {
       to: {
         value: "KEY",

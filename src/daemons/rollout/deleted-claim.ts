@@ -28,7 +28,7 @@ export async function deletedClaimTrouble(
         what: "is not restarted",
         since: undefined,
         detail: `only its Pod keeps the deleted claim ${name}`,
-        help: 'keep the volume, as "A deleted claim" in docs/disasters.md describes',
+        help: "keep the volume, as docs/recover/cancel-a-deletion.md#a-deleted-pvc-of-a-mon-or-an-osd describes",
       };
   }
   return undefined;

@@ -74,9 +74,9 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
     case "poolTaken":
       return `Pool ${fact.pool} already exists and belongs to ${fact.of}; choose another pool name in the spec`;
     case "metadataLeft":
-      return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}; to get its files back, run ${[`ceph fs new ${name} ${metadataPoolOf(filesystem)} ${dataPoolsOf(filesystem)[0]} --force --recover`, ...fact.more.map(untagging), `ceph fs set ${name} joinable true`].map((command) => `"${command}"`).join(", then ")}; read "Get a file system back" in docs/disasters.md first, because a missing --recover loses them; for an empty file system, give the pools other names in the spec`;
+      return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}; to get its files back, run ${[`ceph fs new ${name} ${metadataPoolOf(filesystem)} ${dataPoolsOf(filesystem)[0]} --force --recover`, ...fact.more.map(untagging), `ceph fs set ${name} joinable true`].map((command) => `"${command}"`).join(", then ")}; read docs/recover/rebuild.md#get-a-file-system-back first, because a missing --recover loses them; for an empty file system, give the pools other names in the spec`;
     case "firstPoolInDoubt":
-      return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}, which needs its former first data pool: spec.dataPools begins with ${dataPoolsOf(filesystem)[0]}, but the oldest data pool is ${fact.oldest}; to get its files back, follow "Get a file system back" in docs/disasters.md with the pool that it was created with; for an empty file system, give the pools other names in the spec`;
+      return `Pool ${metadataPoolOf(filesystem)} has the metadata of an earlier file system ${name}, which needs its former first data pool: spec.dataPools begins with ${dataPoolsOf(filesystem)[0]}, but the oldest data pool is ${fact.oldest}; to get its files back, follow docs/recover/rebuild.md#get-a-file-system-back with the pool that it was created with; for an empty file system, give the pools other names in the spec`;
     case "tagsLeft":
       return `Ceph does not add data pools that an earlier file system ${name} had; to add them with their data, run ${fact.more.map((pool) => `"${untagging(pool)}"`).join(", then ")}`;
     case "otherPools":
@@ -183,7 +183,7 @@ export function explainMissedLoans(loans: readonly Loan[]): string[] {
   if (loans.length === 0) return [];
   return [
     ...loans.map(explainLoan),
-    'an MDS returns once the other file system has its own; if it does not, see "An MDS serves another file system" in docs/troubleshooting.md',
+    "an MDS returns once the other file system has its own; if it does not, see docs/troubleshoot/pools.md#an-mds-serves-another-file-system",
   ];
 }
 

@@ -63,7 +63,8 @@ export async function observeDeletedClaims(
 }
 
 /** The way back for a claim whose volume has Retain. */
-export const createAgain = "again on its volume, as docs/disasters.md#a-deleted-claim describes";
+export const createAgain =
+  "again on its volume, as docs/recover/cancel-a-deletion.md#a-deleted-pvc-of-a-mon-or-an-osd describes";
 
 const retain = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
 
@@ -104,7 +105,7 @@ export function explainDeletedNamespace(namespace: string): DeletionWords {
         command`kubectl get pv`,
       ),
       advise(
-        "then save what is left, let the namespace go, and recover the cluster, as docs/disasters.md#a-deleted-namespace describes",
+        "then save what is left, let the namespace go, and recover the cluster, as docs/recover/cancel-a-deletion.md#a-deleted-namespace describes",
       ),
     ],
   };

@@ -54,7 +54,7 @@ export const catalog = {
     },
     Recovering: {
       meaning: "`jackdaw recover` has begun a recovery, and has stopped daemons for it.",
-      remedy: "Run [`jackdaw recover`](../disasters.md#recover-a-cluster) until it ends.",
+      remedy: "Run [`jackdaw recover`](../recover/cluster.md) until it ends.",
     },
     ShutDown: {
       meaning: "`jackdaw shutdown` has stopped the cluster.",
@@ -63,7 +63,7 @@ export const catalog = {
     NamespaceBeingDeleted: {
       meaning: "Kubernetes is deleting the cluster's namespace.",
       remedy:
-        "Follow the remedy before you do anything else, and see [Disasters](../disasters.md).",
+        "Follow the remedy before you do anything else, and see [A deleted namespace](../recover/cancel-a-deletion.md#a-deleted-namespace).",
     },
     ClaimsBeingDeleted: {
       meaning: "The claims of mons or OSDs are deleted, and only their Pods keep them.",
@@ -186,12 +186,12 @@ export const catalog = {
     AdminKeyRefused: {
       meaning:
         "The mons have a quorum, and refuse the admin key in the Secret `rook-ceph-mon`, as after a restore of etcd from before a rotation.",
-      remedy: "Run [`jackdaw recover`](../disasters.md#recover-a-cluster).",
+      remedy: "Run [`jackdaw recover`](../recover/cluster.md).",
     },
     NoQuorum: {
       meaning: "The mons have no quorum, so clients stop.",
       remedy:
-        "Bring mons back. If most are lost for good, run [`jackdaw recover`](../disasters.md#recover-a-cluster).",
+        "Bring mons back. If most are lost for good, run [`jackdaw recover`](../recover/cluster.md).",
     },
     CephUnreachable: {
       meaning:
@@ -216,7 +216,7 @@ export const catalog = {
       meaning:
         "The only mon of a new cluster looks for other mons, because it has found the store of an earlier cluster.",
       remedy:
-        "Get that cluster back with [`jackdaw recover`](../disasters.md#in-a-new-kubernetes). Empty the folder only if nobody needs its data.",
+        "Get that cluster back with [`jackdaw recover`](../recover/new-kubernetes.md). Empty the folder only if nobody needs its data.",
     },
     MonServiceWrong: {
       meaning: "Under Rook, no Service has the address of a mon.",
@@ -230,7 +230,7 @@ export const catalog = {
     MonAddressesChanged: {
       meaning: "Most mons are on the host network of nodes that have new addresses.",
       remedy:
-        "See [All nodes have new addresses](../troubleshooting.md#all-nodes-have-new-addresses).",
+        "See [All nodes have new addresses](../troubleshoot/mons.md#all-nodes-have-new-addresses).",
     },
     IdentityLost: {
       meaning:
@@ -273,7 +273,7 @@ export const catalog = {
     OSDsUnknown: {
       meaning:
         "Kubernetes has OSDs, but the mons know none. They may have started without their stores.",
-      remedy: "Wipe nothing, and run [`jackdaw recover`](../disasters.md#recover-a-cluster).",
+      remedy: "Wipe nothing, and run [`jackdaw recover`](../recover/cluster.md).",
     },
     OSDsKeptDown: {
       meaning: "The flag `noup` keeps OSDs down whose Pods run.",
@@ -477,7 +477,8 @@ export const catalog = {
     },
     VolumeLost: {
       meaning: "The PersistentVolume of a bound claim is gone.",
-      remedy: "Create it again, as [Disasters](../disasters.md) describes.",
+      remedy:
+        "Create it again, as [Restore PVCs and buckets](../recover/volumes-and-buckets.md) describes.",
     },
     VolumeCloning: {
       meaning: "Ceph is still copying the source of the claim.",

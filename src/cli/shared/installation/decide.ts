@@ -396,7 +396,7 @@ function protection({ clusters, protectedNamespaces }: Installation): readonly V
   const problems = all.flatMap(({ metadata: { namespace, name, annotations } }) => {
     const open = `nothing keeps namespace ${namespace} and the CRDs from being deleted under CephCluster ${name}`;
     if (!need(protectedNamespaces).some((each) => each === namespace))
-      return [warning(`${open}; install the policy of "Prevent a deletion" in docs/disasters.md`)];
+      return [warning(`${open}; install the policy of docs/recover/prevent-a-deletion.md`)];
     if (annotations?.[unprotected] !== "true") return [];
     return [
       warning(

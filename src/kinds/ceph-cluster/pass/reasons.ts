@@ -37,7 +37,7 @@ export const clusterReasons = {
     severity: "fault",
     meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",
     helps:
-      "restore the Secret from a backup, or run [`jackdaw recover`](../disasters.md#recover-a-cluster): the operator cannot re-create fsid and keys",
+      "restore the Secret from a backup, or run [`jackdaw recover`](../recover/cluster.md): the operator cannot re-create fsid and keys",
   },
   DetectingVersion: {
     meaning:
@@ -76,7 +76,7 @@ export const clusterReasons = {
     meaning:
       "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
     helps:
-      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshooting.md#drained-nodes))",
+      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshoot/drains.md))",
   },
   StartingMons: {
     meaning: "not every mon is in quorum, or a new mon is joining",
@@ -102,7 +102,7 @@ export const clusterReasons = {
     severity: "fault",
     meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
     helps:
-      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshooting.md#mons))",
+      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshoot/mons.md))",
   },
   NetworkChangeBlocked: {
     severity: "fault",
@@ -220,7 +220,7 @@ export const clusterReasons = {
 export type ConditionReason = keyof typeof clusterReasons;
 
 const cancelDeletion =
-  "if the deletion is a mistake, delete nothing else, and [cancel it](../disasters.md#cancel-a-deletion)";
+  "if the deletion is a mistake, delete nothing else, and [cancel it](../recover/cancel-a-deletion.md)";
 
 /** Reasons of the conditions `Deleting` and `DeletionIsBlocked`. */
 export const deletionReasons = {

@@ -35,9 +35,11 @@ async function followDemo(output) {
     if (line.startsWith("Watch it in another terminal")) return { lines, kubeconfig };
     kubeconfig ??= /export KUBECONFIG=(.+)/.exec(line)?.[1];
     const [, seconds, who] = /^ *([\d.]+)s {2}(\w+)/.exec(line) ?? [];
-    if (seconds === undefined) continue;
-    for (const row of rowsOf(line))
-      lines.push({ at: Number(seconds), text: paint(colors[who], row) });
+    const add = (text) => lines.push({ at: Number(seconds ?? lines.at(-1).at), text });
+    if (seconds !== undefined) for (const row of rowsOf(line)) add(paint(colors[who], row));
+    else if (line.startsWith("== ")) add(paint("bold", line));
+    // before the first act, the demo names the port and the folder of this run
+    else if (lines.length > 1) add(line);
   }
   throw new Error("the demo has ended early");
 }

@@ -86,8 +86,8 @@ const ofDemo: Descriptions<keyof DemoFlags> = {
     "exit at the end of the demo: with status 0, or with status 1 and the reason if the cluster is not Ready in time",
   ],
   timeout: [
-    "`60`, more for many OSDs",
-    "seconds that `--once` allows for the bring-up, and again for the upgrade",
+    "–",
+    "seconds that `--once` allows for each of the bring-up, the upgrade and the bucket. Without it, `--once` gives up after 60 s without progress, or more for many OSDs",
   ],
 };
 

@@ -3,7 +3,7 @@ const letterWidth = 7.25;
 const lineHeight = 17;
 const margin = 14;
 /** Seconds for which the last lines of an animation stay. */
-const rest = 5;
+const rest = 10;
 /** The colors of the terminal's codes: red, green, yellow, blue, magenta, cyan and gray. */
 const colors = {
   31: "#ff7b72",

@@ -618,7 +618,8 @@ export const commands = {
       once: { about: "exit at the end of the demo" },
       timeout: {
         value: "TIME",
-        about: "the time that --once allows for each part; default: 60s, more for many OSDs",
+        about:
+          "the time that --once allows for each part; default: any, while the part makes progress",
       },
     },
     examples: [

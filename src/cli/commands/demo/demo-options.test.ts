@@ -13,7 +13,7 @@ describe("the demo's flags", () => {
       operator: true,
       upgrade: true,
       once: false,
-      timeoutMs: 60_000,
+      limit: { ms: 60_000, since: "lastProgress" },
     });
   });
 
@@ -24,7 +24,7 @@ describe("the demo's flags", () => {
       operator: true,
       upgrade: false,
       once: true,
-      timeoutMs: 7_000,
+      limit: { ms: 7_000, since: "start" },
     });
     expect(read(["--once", "--upgrade", "no"])).toMatchObject({ once: true, upgrade: false });
     expect(read(["--operator", "no"])).toMatchObject({ operator: false, upgrade: false });

@@ -1,4 +1,5 @@
 import { readTimeout, SettingsError, type Switches, type Texts } from "../../frame/read-flags.ts";
+import type { TimeLimit } from "./lateness.ts";
 
 /** The options of `jackdaw demo`. */
 export interface DemoOptions {
@@ -10,11 +11,8 @@ export interface DemoOptions {
   readonly upgrade: boolean;
   /** Exit when the demo is complete, instead of keeping the cluster running. */
   readonly once: boolean;
-  /**
-   * Milliseconds after which `--once` gives up if the cluster is not Ready, or the upgrade is not
-   * complete.
-   */
-  readonly timeoutMs: number;
+  /** When `--once` gives up on the bring-up, the upgrade or the bucket. */
+  readonly limit: TimeLimit;
 }
 
 type Valued = "nodes" | "osds-per-node" | "operator" | "upgrade" | "timeout";
@@ -35,13 +33,13 @@ export function readDemoOptions(given: DemoFlags): DemoOptions {
     operator,
     upgrade: yesOrNo(given, "upgrade", operator && nodes * osdsPerNode <= largestUpgrade),
     once: given.once,
-    timeoutMs: timeoutOf(given, nodes * osdsPerNode),
+    limit: limitOf(given, nodes * osdsPerNode),
   };
 }
 
-function timeoutOf({ timeout }: DemoFlags, osds: number): number {
-  if (timeout === undefined) return Math.max(60, Math.ceil(osds / 2)) * 1000;
-  return readTimeout(timeout);
+function limitOf({ timeout }: DemoFlags, osds: number): TimeLimit {
+  if (timeout !== undefined) return { ms: readTimeout(timeout), since: "start" };
+  return { ms: Math.max(60, Math.ceil(osds / 2)) * 1000, since: "lastProgress" };
 }
 
 function yesOrNo(given: DemoFlags, flag: Valued, usual: boolean): boolean {

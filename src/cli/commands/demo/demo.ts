@@ -8,17 +8,20 @@ import {
   silentLogger,
   systemClock,
 } from "../../../kube/index.ts";
+import type { KubeStore } from "../../../simkube/index.ts";
 import { counted } from "../../../text.ts";
 import { version } from "../../../version.ts";
 import { demoCluster, demoImages } from "./demo-cluster.ts";
 import { createDemoOperator, type DemoOperator } from "./demo-operator.ts";
 import { type DemoFlags, type DemoOptions, readDemoOptions } from "./demo-options.ts";
 import { type EmbeddedCluster, startEmbeddedCluster } from "./embedded-cluster.ts";
-import { createNarrator, type Happening } from "./narrator.ts";
+import { type Part, watchLateness } from "./lateness.ts";
+import { createNarrator } from "./narrator.ts";
 import { pictureOf } from "./picture-of.ts";
-import { createScreen } from "./screen.ts";
-import { showBucket } from "./show-bucket.ts";
+import { createScreen, type Screen } from "./screen.ts";
+import { bucketStateOf, showBucket } from "./show-bucket.ts";
 import { showUpgrade } from "./show-upgrade.ts";
+import { summarize } from "./summary.ts";
 import { whatToTry } from "./what-to-try.ts";
 
 /**
@@ -38,6 +41,23 @@ const pictureMs = 250;
 interface Requests {
   all: number;
   writes: number;
+}
+
+/** How the wait for a part has ended: with the part's answer, or with the demo's exit code. */
+type Waited<T> = { is: "shown"; answer: T } | { is: "over"; code: number };
+
+/** What the acts need. */
+interface Stage {
+  readonly kube: HttpKube;
+  readonly store: KubeStore;
+  readonly clock: Clock;
+  /** Undefined if the user runs the operator. */
+  readonly operator: DemoOperator | undefined;
+  readonly screen: Screen;
+  readonly seconds: () => number;
+  readonly beginAct: (title: string) => void;
+  /** Waits for `shown`, the operator's end, the user's interrupt, or until `part` is late. */
+  readonly wait: <T>(shown: Promise<T>, part?: Part) => Promise<Waited<T>>;
 }
 
 /**
@@ -91,41 +111,38 @@ export async function runDemo(
     stop: end.signal,
   });
   if (options.operator) operator.start();
-  /**
-   * Waits for a step of the demo, the operator's end, the user's interrupt, or with `--once` the
-   * timeout.
-   */
-  const race = async <T>(
-    act: Promise<T>,
-  ): Promise<{ is: "shown"; answer: T } | { is: "over"; code: number }> => {
-    const late = Promise.withResolvers<"late">();
-    const cancel = options.once
-      ? clock.after(options.timeoutMs, () => late.resolve("late"))
-      : () => {};
+  const { store } = cluster.sim;
+  const wait = async <T>(shown: Promise<T>, part?: Part): Promise<Waited<T>> => {
+    const late = Promise.withResolvers<string>();
+    const cancel =
+      options.once && part !== undefined
+        ? watchLateness({ clock, store, part, limit: options.limit }, late.resolve)
+        : () => {};
     const first = await Promise.race([
-      act.then((answer) => ({ answer })),
+      shown.then((answer) => ({ answer })),
       late.promise,
-      operator.ended,
+      operator.ended.then((reason) => `The operator has stopped: ${reason}`),
       aborted(end.signal),
     ]);
     cancel();
     show();
     if (typeof first === "object") return { is: "shown", answer: first.answer };
-    if (first === "stopped" || end.signal.aborted) return { is: "over", code: 0 };
-    const { message } = pictureOf(cluster.sim.store);
-    screen.say(
-      first === "late"
-        ? `Not Ready after ${options.timeoutMs / 1000} s: ${message}`
-        : `The operator has stopped: ${first}`,
-    );
+    if (end.signal.aborted) return { is: "over", code: 0 };
+    screen.say(first);
     return { is: "over", code: 1 };
   };
+  let acts = 0;
+  const beginAct = (title: string): void => {
+    acts += 1;
+    screen.heading(`Act ${acts}: ${title}`);
+  };
   try {
+    beginAct("Start a cluster");
     await http.create(
       CephCluster,
       demoCluster(options.nodes, options.upgrade ? demoImages.old : demoImages.new),
     );
-    const ready = await race(readyIn.promise);
+    const ready = await wait(readyIn.promise, clusterPart("the bring-up", store));
     if (ready.is === "over") return ready.code;
     const made = options.operator
       ? `, ${requests.all} requests by the operator, ${requests.writes} of them writes`
@@ -135,23 +152,15 @@ export async function runDemo(
       ready.answer,
     );
     if (options.upgrade) {
-      const shown = await race(
-        showMore({
-          kube: http,
-          cluster,
-          clock,
-          operator: options.operator ? operator : undefined,
-          nodes: options.nodes,
-          seconds,
-          tell: (what, at) => screen.tell(what, at),
-        }),
-      );
+      const own = options.operator ? operator : undefined;
+      const stage = { kube: http, store, clock, operator: own, screen, seconds, beginAct, wait };
+      const shown = await showMore(stage, options.nodes);
       if (shown.is === "over") return shown.code;
     }
     if (options.once) return 0;
     screen.say(whatToTry(cluster.kubeconfig, options.nodes, disks));
     narrator.includePods();
-    const last = await race(new Promise<never>(() => {}));
+    const last = await wait(new Promise<never>(() => {}));
     return last.is === "over" ? last.code : 0;
   } finally {
     clearInterval(pictures);
@@ -164,39 +173,34 @@ export async function runDemo(
   }
 }
 
-/** Upgrades Ceph, and then claims a bucket in a new object store. */
-async function showMore(parts: {
-  readonly kube: HttpKube;
-  readonly cluster: EmbeddedCluster;
-  readonly clock: Clock;
-  readonly operator: DemoOperator | undefined;
-  readonly nodes: number;
-  readonly seconds: () => number;
-  readonly tell: (happening: Happening, at: number) => void;
-}): Promise<void> {
-  const { kube, cluster, clock, operator, nodes, seconds, tell } = parts;
+/** A part whose progress the CephCluster reports. */
+function clusterPart(name: string, store: KubeStore): Part {
+  return { name, state: () => pictureOf(store).message };
+}
+
+/** Upgrades Ceph, claims a bucket in a new object store, and sums up. */
+async function showMore(stage: Stage, nodes: number): Promise<Waited<unknown>> {
+  const { store, screen, seconds, wait } = stage;
   const user = {
-    kube,
-    store: cluster.sim.store,
-    tell: (text: string) => tell({ about: "user", text }, seconds()),
+    ...stage,
+    tell: (text: string) => screen.tell({ about: "user", text }, seconds()),
   };
+  const report = (text: string) => screen.tell({ about: "cluster", text }, seconds());
+  const image = demoImages.new;
+
   const from = seconds();
-  await showUpgrade({ ...user, clock, operator, image: demoImages.new });
-  tell(
-    {
-      about: "cluster",
-      text: `Upgraded to ${demoImages.new} in ${(seconds() - from).toFixed(1)} s`,
-    },
-    seconds(),
-  );
-  const bucket = await showBucket(user, nodes);
-  tell(
-    {
-      about: "cluster",
-      text: `Claim photos is bound to bucket ${bucket}; its keys are in Secret photos`,
-    },
-    seconds(),
-  );
+  const upgrade = await wait(showUpgrade({ ...user, image }), clusterPart("the upgrade", store));
+  if (upgrade.is === "over") return upgrade;
+  report(`Upgraded to ${image} in ${(seconds() - from).toFixed(1)} s`);
+
+  const bucketPart = { name: "the claim of a bucket", state: () => bucketStateOf(store) };
+  const bucket = await wait(showBucket(user, nodes), bucketPart);
+  if (bucket.is === "over") return bucket;
+  report(`Claim photos is bound to bucket ${bucket.answer}; its keys are in Secret photos`);
+
+  screen.heading("Summary");
+  screen.say(summarize(upgrade.answer, bucket.answer));
+  return bucket;
 }
 
 /**

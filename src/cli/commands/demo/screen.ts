@@ -10,6 +10,8 @@ export interface Screen {
   tell(happening: Happening, seconds: number): void;
   /** Shows the overall progress; a live screen keeps it visible. */
   show(picture: Picture): void;
+  /** Begins a section, such as an act. */
+  heading(title: string): void;
   /** Shows a longer text. */
   say(text: string): void;
   /** Stops updating; the output stays visible. */
@@ -56,6 +58,7 @@ function plainScreen(out: NodeJS.WritableStream): Screen {
   return {
     tell: ({ about, text }, seconds) => void out.write(`${headOf(about, seconds)}${text}\n`),
     show: () => {},
+    heading: (title) => void out.write(`\n== ${title}\n`),
     say: (text) => void out.write(`${text}\n`),
     end: () => {},
   };
@@ -90,6 +93,7 @@ function liveScreen(out: WriteStream): Screen {
       wipe();
       draw();
     },
+    heading: (title) => above(`\n${styleText(["bold", "underline"], title)}`),
     say: above,
     end: () => {
       picture = undefined;

@@ -1,28 +1,31 @@
 import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
 import { ObjectBucketClaim } from "../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../../api/object-bucket-claim/storage-class.ts";
-import { typedStore } from "../../../simkube/index.ts";
+import { type KubeStore, typedStore } from "../../../simkube/index.ts";
 import { demoKey } from "./demo-cluster.ts";
 import { type UpgradeShow, when } from "./show-upgrade.ts";
+
+const storeKey = { namespace: demoKey.namespace, name: "my-store" } as const;
+const claimKey = { namespace: demoKey.namespace, name: "photos" } as const;
 
 /**
  * Creates an object store and claims a bucket in it, like a user. Resolves to the bucket's name
  * once the claim is bound.
  */
 export async function showBucket(
-  { kube, store, tell }: Pick<UpgradeShow, "kube" | "store" | "tell">,
+  { kube, store, beginAct, tell }: Pick<UpgradeShow, "kube" | "store" | "beginAct" | "tell">,
   nodes: number,
 ): Promise<string> {
   const { namespace } = demoKey;
   const pool = { replicated: { size: Math.min(nodes, 3), requireSafeReplicaSize: false } };
-  const key = { namespace, name: "photos" };
+  beginAct("Claim a bucket");
   tell(
     "kubectl create: CephObjectStore my-store, StorageClass ceph-bucket and ObjectBucketClaim photos",
   );
   await kube.create(CephObjectStore, {
     apiVersion: CephObjectStore.apiVersion,
     kind: CephObjectStore.kind,
-    metadata: { namespace, name: "my-store" },
+    metadata: storeKey,
     spec: { metadataPool: pool, dataPool: pool, gateway: { port: 80 } },
   });
   await kube.create(StorageClass, {
@@ -35,12 +38,21 @@ export async function showBucket(
   await kube.create(ObjectBucketClaim, {
     apiVersion: ObjectBucketClaim.apiVersion,
     kind: ObjectBucketClaim.kind,
-    metadata: key,
+    metadata: claimKey,
     spec: { storageClassName: "ceph-bucket", generateBucketName: "photos" },
   });
   const { spec } = await when(store, () => {
-    const claim = typedStore(store).get(ObjectBucketClaim, key);
+    const claim = typedStore(store).get(ObjectBucketClaim, claimKey);
     return claim?.status?.phase === "Bound" ? claim : undefined;
   });
   return spec.bucketName ?? "";
+}
+
+/** What the object store and the claim of `showBucket` report now. */
+export function bucketStateOf(store: KubeStore): string {
+  const objects = typedStore(store);
+  const conditions = objects.get(CephObjectStore, storeKey)?.status?.conditions;
+  const message = conditions?.find(({ type }) => type === "Ready")?.message ?? "no status";
+  const phase = objects.get(ObjectBucketClaim, claimKey)?.status?.phase ?? "no status";
+  return `CephObjectStore ${storeKey.name}: ${message}; ObjectBucketClaim ${claimKey.name}: ${phase}`;
 }

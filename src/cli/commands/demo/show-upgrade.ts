@@ -1,5 +1,5 @@
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
-import { type Clock, type Kube, keyOf, Pod } from "../../../kube/index.ts";
+import { type Clock, Deployment, type Kube, keyOf, Pod } from "../../../kube/index.ts";
 import type { KubeStore } from "../../../simkube/index.ts";
 import { demoKey } from "./demo-cluster.ts";
 import type { DemoOperator } from "./demo-operator.ts";
@@ -14,54 +14,98 @@ export interface UpgradeShow {
   readonly image: string;
   readonly clock: Clock;
   /** Undefined if the user runs the operator. */
-  readonly operator: DemoOperator | undefined;
+  readonly operator: Killable | undefined;
+  readonly beginAct: (title: string) => void;
   /** Reports the user's actions. */
   readonly tell: (text: string) => void;
 }
 
+type Killable = Pick<DemoOperator, "kill" | "start">;
+
+/** What the upgrade has outlasted. */
+export interface UpgradeReport {
+  readonly deletedPod: string | undefined;
+  /**
+   * Numbers of OSDs: all, those that had the new image when the operator was killed, and those that
+   * the next operator has changed. Undefined if the user runs the operator.
+   */
+  readonly takeover: Readonly<Record<"osds" | "upgraded" | "changed", number>> | undefined;
+}
+
 /**
- * Upgrades Ceph like a user, and deletes a Pod during the upgrade: once the first OSD runs the new
- * image, it deletes the Pod of an OSD with the old one. At half of the OSDs, it kills the operator.
- * Resolves when the cluster is Ready and all daemons run the new image; never if that does not
- * happen.
+ * Upgrades Ceph like a user. It deletes a Pod when the first OSD restarts, and kills the operator at
+ * half of the OSDs. Resolves when the cluster is Ready and all daemons run the new image; never if
+ * that does not happen.
  */
-export async function showUpgrade(show: UpgradeShow): Promise<void> {
-  const { kube, store, image, operator, tell } = show;
+export async function showUpgrade(show: UpgradeShow): Promise<UpgradeReport> {
+  const { kube, store, image, operator, beginAct, tell } = show;
   const osdCount = osdsOf(store).length;
+  const nodes = new Set(osdsOf(store).map(({ spec }) => spec?.nodeName));
+  beginAct("Upgrade Ceph");
+  if (nodes.size < 3)
+    tell(
+      "expects outages: with fewer than three nodes, clients wait while a mon or an OSD restarts",
+    );
   tell(`kubectl patch cephcluster rook-ceph: spec.cephVersion.image is now ${image}`);
   await kube.mergePatch(CephCluster, demoKey, { spec: { cephVersion: { image } } });
 
-  const victim = await when(store, () => {
-    const osds = osdsOf(store);
-    const old = osds.filter(
-      (pod) => imageOf(pod) !== image && pod.metadata.deletionTimestamp === undefined,
-    );
-    return old.length === osds.length ? undefined : { pod: old.at(-1) };
-  });
-  if (victim.pod !== undefined) {
-    const { name } = keyOf(victim.pod);
-    tell(`kubectl delete pod ${name}: during the upgrade`);
-    await kube.delete(Pod, { namespace: demoKey.namespace, name });
-  }
+  const deletedPod = await showDeletion(show);
   await when(store, () => {
     const updated = osdsOf(store).filter((pod) => imageOf(pod) === image);
     return updated.length >= osdCount / 2 ? {} : undefined;
   });
-  if (operator !== undefined) await showKill(operator, show);
+  const inherited = operator === undefined ? undefined : await showKill(operator, show);
   await when(store, () =>
     isReady(store) && daemonsOf(store).every((pod) => imageOf(pod) === image) ? {} : undefined,
   );
+  return { deletedPod, takeover: inherited && takeoverOf(inherited, show) };
 }
 
-/** Takes away the two places in which an operator could have noted how far the upgrade has come. */
-async function showKill(operator: DemoOperator, { kube, clock, tell }: UpgradeShow): Promise<void> {
-  tell("kills the operator in the middle of the upgrade: its memory is gone");
+/**
+ * Deletes the Pod of an OSD with the old image, and resolves to its name. Clients would wait if OSDs
+ * of two nodes were down, so it takes one on the node whose OSD restarts, or none.
+ */
+async function showDeletion({ kube, store, image, tell }: UpgradeShow) {
+  const isUntouched = (pod: Pod) =>
+    imageOf(pod) !== image && pod.metadata.deletionTimestamp === undefined;
+  const restarting = await when(store, () => osdsOf(store).find((pod) => !isUntouched(pod)));
+  const victim = osdsOf(store).find(
+    (pod) => isUntouched(pod) && pod.spec?.nodeName === restarting.spec?.nodeName,
+  );
+  if (victim === undefined) return undefined;
+  const { name } = keyOf(victim);
+  tell(`kubectl delete pod ${name}: during the upgrade`);
+  await kube.delete(Pod, { namespace: demoKey.namespace, name });
+  return name;
+}
+
+/**
+ * Takes away the two places in which an operator could have noted how far the upgrade has come.
+ * Resolves to the Deployments of the OSDs as the new operator finds them.
+ */
+async function showKill(operator: Killable, show: UpgradeShow): Promise<readonly Deployment[]> {
+  const { kube, store, clock, beginAct, tell } = show;
+  beginAct("Kill the operator in the middle of the upgrade");
+  tell("kills the operator: its memory is gone");
   await operator.kill();
   tell("wipes the status of the CephCluster: nothing says how far the upgrade has come");
   await kube.mergePatch(CephCluster, demoKey, { status: null }, { subresource: "status" });
   await clock.sleep(downtimeMs);
+  const inherited = osdDeploymentsOf(store);
   tell("starts a new operator: it runs every step from the top, and finds what is left to do");
   operator.start();
+  return inherited;
+}
+
+function takeoverOf(inherited: readonly Deployment[], { store, image }: UpgradeShow) {
+  const templateOf = ({ spec }: Deployment) => JSON.stringify(spec?.template);
+  const present = new Set(osdDeploymentsOf(store).map(templateOf));
+  const hasImage = ({ spec }: Deployment) => spec?.template.spec?.containers[0]?.image === image;
+  return {
+    osds: inherited.length,
+    upgraded: inherited.filter(hasImage).length,
+    changed: inherited.filter((each) => !present.has(templateOf(each))).length,
+  };
 }
 
 /** Calls `ask` now and after every change, until it returns a value. */
@@ -86,6 +130,11 @@ function podsOf(store: KubeStore): Pod[] {
 
 function osdsOf(store: KubeStore): Pod[] {
   return podsOf(store).filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
+}
+
+function osdDeploymentsOf(store: KubeStore): Deployment[] {
+  const all = store.list(store.resource(Deployment), demoKey.namespace) as unknown as Deployment[];
+  return all.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
 }
 
 function daemonsOf(store: KubeStore): Pod[] {

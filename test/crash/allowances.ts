@@ -18,12 +18,6 @@ export interface Allowance extends Readonly<Record<Effort, number>> {
 }
 
 /**
- * An additional pass may meet PGs that peer. It then closes the OSDs' budget, which opens 12 s after
- * their change.
- */
-const additionalPassMs = 15_000;
-
-/**
  * A new operator reads everything once more; its first passes write what the one before had not
  * yet.
  */
@@ -33,7 +27,7 @@ const restart: Allowance = {
   reads: 500,
   refusals: 6,
   events: 10,
-  moreDelayMs: additionalPassMs,
+  moreDelayMs: 10_000,
   why: "a new operator reads everything once more; in a roll-out each pass that it makes more asks Ceph a dozen questions",
 };
 /** One pass, or a few, are made again. */
@@ -43,8 +37,8 @@ const again: Allowance = {
   reads: 500,
   refusals: 6,
   events: 10,
-  moreDelayMs: additionalPassMs,
-  why: "the pass is made again",
+  moreDelayMs: 10_000,
+  why: "the pass is made again, at most ten seconds later",
 };
 /** What is decided from an old view is refused, or makes no difference, until the view is new. */
 const oldView: Allowance = {
@@ -142,14 +136,20 @@ const intervalMs = 60_000;
 const readsOfAnyWorkload = 200;
 
 /**
+ * An additional pass may meet PGs that peer. It then closes the OSDs' budget, which opens 12 s after
+ * their change.
+ */
+const closedBudgetMs = 15_000;
+
+/**
  * How much more of what, with the milliseconds that it may end later as `delayMs`. `reads` are
  * those of the workload without a fault: a small workload may cost only a part of the reads in the
- * table.
+ * table. `hasClosedBudget`: the run has closed and opened the OSDs' budget once more.
  */
 export function allowed(
   fault: AnyFault,
   { onlyCephTells }: Pick<Workload, "onlyCephTells">,
-  reads: number,
+  { reads, hasClosedBudget }: { readonly reads: number; readonly hasClosedBudget: boolean },
 ): Readonly<Record<string, number>> {
   const {
     why: _why,
@@ -158,9 +158,10 @@ export function allowed(
     ...efforts
   } = allowances[kindOfFault(fault)];
   const share = Math.min(1, (readsOfAnyWorkload + reads) / again.reads);
+  const lateMs = Math.max(moreDelayMs, hasClosedBudget ? closedBudgetMs : 0);
   return {
     ...efforts,
     reads: Math.ceil(efforts.reads * share),
-    delayMs: moreDelayMs + delayOf(fault) + (onlyCephTells === undefined ? 0 : intervalMs),
+    delayMs: lateMs + delayOf(fault) + (onlyCephTells === undefined ? 0 : intervalMs),
   };
 }

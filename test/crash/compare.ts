@@ -8,7 +8,7 @@ import { allowances, allowed } from "./allowances.ts";
 import type { Golden } from "./golden.ts";
 import { expectedUnder } from "./otherwise.ts";
 import type { Outcome } from "./run-plan.ts";
-import { type Counts, effortKinds } from "./tally.ts";
+import { type Counts, effortKinds, type Tally } from "./tally.ts";
 import type { MayLack, Workload } from "./workload.ts";
 
 /**
@@ -156,13 +156,19 @@ export function excessOf(golden: Golden, outcome: Outcome): Readonly<Record<stri
   ]) as Record<string, number>;
 }
 
+const writesOfOsdBudget = ({ efforts }: Tally) =>
+  sumOf(new Map([...efforts.requests].filter(([what]) => what.endsWith("Budget rook-ceph-osd"))));
+
 function boundDifferences(
   workload: Workload,
   golden: Golden,
   outcome: Outcome,
   fault: AnyFault,
 ): string[] {
-  const limits = allowed(fault, workload, sumOf(golden.tally.efforts.reads));
+  const limits = allowed(fault, workload, {
+    reads: sumOf(golden.tally.efforts.reads),
+    hasClosedBudget: writesOfOsdBudget(outcome.tally) > writesOfOsdBudget(golden.tally) + 1,
+  });
   return Object.entries(excessOf(golden, outcome)).flatMap(([what, more]) =>
     more > (limits[what] ?? 0)
       ? [`${more} more ${what} than without a fault, where ${String(limits[what])} are allowed`]

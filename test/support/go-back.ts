@@ -2,7 +2,8 @@
 // the folders and the clock stay as they are.
 
 import type { Node, Pod } from "../../src/kube/index.ts";
-import type { SimObject } from "../../src/simkube/index.ts";
+import { disksAnnotation, powerAnnotation } from "../../src/simkube/controllers/nodes.ts";
+import type { KubeStoreState, SimObject } from "../../src/simkube/index.ts";
 import {
   createTestWorld,
   type TestWorld,
@@ -12,12 +13,27 @@ import {
 
 type Objects = Map<string, { object: SimObject }>;
 
-const objectsIn = ({ sim }: TestWorldState, id: string) =>
-  new Map(sim.store.objects.get(id)) as Objects;
+/** What a backup of etcd has. `TestWorld.save` returns that, too. */
+export interface Snapshot {
+  readonly sim: { readonly store: KubeStoreState };
+}
 
-/** The kubelets report their machines as they are now, and register those that the snapshot lacks. */
-function reportedNodes(snapshot: TestWorldState, present: TestWorldState): Objects {
+const objectsIn = ({ sim }: Snapshot, id: string) => new Map(sim.store.objects.get(id)) as Objects;
+
+/**
+ * The kubelets report their machines as they are now, and register those that the snapshot lacks.
+ * The machine of a Node that was deleted since is gone.
+ */
+function reportedNodes(snapshot: Snapshot, present: TestWorldState): Objects {
   const nodes = objectsIn(snapshot, "v1/nodes");
+  const gone = { [powerAnnotation]: "off", [disksAnnotation]: "" };
+  for (const [key, { object }] of nodes) {
+    const metadata = {
+      ...object.metadata,
+      annotations: { ...object.metadata.annotations, ...gone },
+    };
+    nodes.set(key, { object: { ...object, metadata } });
+  }
   for (const [key, { object }] of objectsIn(present, "v1/nodes")) {
     const { spec } = (nodes.get(key)?.object ?? object) as Node;
     nodes.set(key, { object: { ...object, spec } });
@@ -26,7 +42,7 @@ function reportedNodes(snapshot: TestWorldState, present: TestWorldState): Objec
 }
 
 /** The kubelets keep the snapshot's Pods that still run, and start the others again. */
-function restartedPods(snapshot: TestWorldState, present: TestWorldState): Objects {
+function restartedPods(snapshot: Snapshot, present: TestWorldState): Objects {
   const pods = objectsIn(snapshot, "v1/pods");
   const alive = objectsIn(present, "v1/pods");
   for (const [key, { object }] of pods) {
@@ -38,12 +54,12 @@ function restartedPods(snapshot: TestWorldState, present: TestWorldState): Objec
 }
 
 /**
- * A new world with the objects of `snapshot`, which `world.save()` has returned, and with all else
- * as `world` has it now. No pass has run in it.
+ * A new world with the objects of `snapshot`, and with all else as `world` has it now. No pass has
+ * run in it.
  */
 export async function goBack(
   world: TestWorld,
-  snapshot: TestWorldState,
+  snapshot: Snapshot,
   options: Partial<TestWorldOptions> = {},
 ): Promise<TestWorld> {
   const present = world.save();

@@ -1,4 +1,10 @@
-import { PersistentVolumeClaim, type Pod, Pod as PodKind } from "../../kube/kinds.ts";
+import {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  type Pod,
+  Pod as PodKind,
+} from "../../kube/kinds.ts";
+import { isSameJson } from "../../kube/objects/is-same-json.ts";
 import { parseQuantity } from "../../kube/objects/quantity.ts";
 import { isStaying } from "./owned.ts";
 import type { TypedStore } from "./sim-kinds.ts";
@@ -29,10 +35,23 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
   return undefined;
 }
 
+/** Binds the volume whose `claimRef` has the claim's name and no uid, and returns its name. */
+function takeReservedVolume(
+  store: TypedStore,
+  { metadata: { namespace, name, uid } }: PersistentVolumeClaim,
+): string | undefined {
+  const volume = store
+    .list(PersistentVolume)
+    .find(({ spec }) => isSameJson(spec?.claimRef, { namespace, name }));
+  if (volume === undefined) return undefined;
+  const spec = { ...volume.spec, claimRef: { namespace, name, uid } };
+  return store.change(PersistentVolume, volume, (now) => ({ ...now, spec })).metadata.name;
+}
+
 /**
- * Gives a new claim the volume that it names or one of its own, unless it asks for a storage class
- * named `missing`, enlarges it on request, and lets a claim go that is being deleted and that no
- * scheduled Pod uses.
+ * Gives a new claim the volume that it names, one that is reserved for it, or one of its own, unless
+ * it asks for a storage class named `missing`, enlarges it on request, and lets a claim go that is
+ * being deleted and that no scheduled Pod uses.
  */
 export function keepClaim(
   { store }: { readonly store: TypedStore },
@@ -56,9 +75,10 @@ export function keepClaim(
   const isSmaller = sizeOf(claim.status?.capacity) < sizeOf(claim.spec?.resources?.requests);
   if ((claim.status?.phase === "Bound" && !isSmaller) || claim.spec?.storageClassName === "missing")
     return;
+  const volumeName = claim.spec?.volumeName || (takeReservedVolume(store, claim) ?? `pvc-${uid}`);
   const bound = store.change(PersistentVolumeClaim, claim, (now) => ({
     ...now,
-    spec: { ...now.spec, volumeName: now.spec?.volumeName || `pvc-${uid}` },
+    spec: { ...now.spec, volumeName },
   }));
   store.setStatus(PersistentVolumeClaim, bound, {
     phase: "Bound",

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import type { CephConnector } from "../../../src/ceph/ceph.ts";
-import { CephError } from "../../../src/ceph/ceph-error.ts";
+import { CephError, isCephError } from "../../../src/ceph/ceph-error.ts";
 import { decide, type Status } from "../../../src/cli/shared/diagnosis/decide.ts";
 import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
@@ -85,7 +85,7 @@ const needsUser = (severity: string) => severity === "fault" || severity === "ou
 const asksForHelp = ({ state }: Status) => needsUser(state);
 
 const admitsBlindness = ({ problems }: Status) =>
-  /Ceph does not answer|Ceph cannot say/.test(JSON.stringify(problems));
+  /Ceph does not answer|Ceph cannot say|AdminKeyRefused/.test(JSON.stringify(problems));
 
 function outageIsTold({ life, status, ageOf }: Case): string | undefined {
   // the mgr hears of a change late
@@ -211,10 +211,14 @@ function deafTo(connector: CephConnector, unanswered: string): CephConnector {
       const ceph = connector.connect(identity);
       return {
         close: () => ceph.close(),
-        command: (command, options) =>
-          command.prefix.startsWith(unanswered)
-            ? Promise.reject(new CephError("timedOut", command.prefix, "no answer within 4 s"))
-            : ceph.command(command, options),
+        command: async (command, options) => {
+          if (!command.prefix.startsWith(unanswered)) return ceph.command(command, options);
+          // the mons refuse a key before they get any question
+          await ceph.command(command, options).catch((error: unknown) => {
+            if (isCephError(error, "EACCES", "EPERM")) throw error;
+          });
+          throw new CephError("timedOut", command.prefix, "no answer within 4 s");
+        },
       };
     },
   };

@@ -8,8 +8,13 @@ import type { CephPace, SimState } from "../../../src/simceph/state/sim-state.ts
 import type { PodTiming } from "../../../src/simkube/controllers/pod-behaviour.ts";
 import { type TypedStore, typedStore } from "../../../src/simkube/controllers/sim-kinds.ts";
 import type { Drain } from "../../support/drain-node.ts";
+import { goBack, type Snapshot } from "../../support/go-back.ts";
 import type { WebhookFault } from "../../support/namespace-limits.ts";
-import { createTestWorld, type TestWorld, type TestWorldState } from "../../support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldOptions,
+} from "../../support/test-world.ts";
 import { namespace, readySite, type Site } from "./months-site.ts";
 
 export const second = 1000;
@@ -19,6 +24,16 @@ export const day = 86_400_000;
 
 /** How slow the hardware is. */
 export type Hardware = Required<CephPace> & Required<Pick<PodTiming, "bootMs" | "pullMs">>;
+
+export const quickHardware: Hardware = {
+  recoveryMs: 30 * second,
+  backfillMs: 5 * minute,
+  osdBootMs: 5 * second,
+  reportMs: 5 * second,
+  mapMs: 3 * second,
+  bootMs: 20 * second,
+  pullMs: 0,
+};
 
 /**
  * A drain that has not ended, with the Pods' daemons that its node had when it began, such as
@@ -68,6 +83,10 @@ export class Life {
   leaving: string | undefined;
   /** Whether the change under way asks for new mons. */
   movesMons = false;
+  /** Whether the change under way asks for new OSDs on the claims of the present ones. */
+  migratesOsds = false;
+  /** Whether the user has created a pool for volumes. */
+  hasPool = false;
   /** How many nodes have joined since the beginning. */
   joined = 0;
   /** What happened, for the report of a failure. */
@@ -93,7 +112,8 @@ export class Life {
   }
 
   static async begin(site: Site, hardware: Hardware): Promise<Life> {
-    const life = new Life(site, hardware, await worldFrom(await readySite(site), hardware));
+    const world = await createTestWorld({ ...optionsOf(hardware), from: await readySite(site) });
+    const life = new Life(site, hardware, world);
     life.#furnish();
     return life;
   }
@@ -181,6 +201,15 @@ export class Life {
     }
   }
 
+  /** Restores etcd. The operator goes on at once. */
+  async goBackTo(snapshot: Snapshot): Promise<void> {
+    this.note("etcd is restored");
+    this.world.sim.stop();
+    this.#enter(await goBack(this.world, snapshot, optionsOf(this.hardware)));
+    this.failedAt = this.now;
+    this.#calm.since = this.now;
+  }
+
   /** A cluster at rest only repeats the hourly inspection of its disks, which costs many passes. */
   #calmMsBeforeSkip(): number {
     const isAtRest =
@@ -214,7 +243,7 @@ export class Life {
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
       return;
     const result = await world.reconcile(clusterKey);
-    if (this.site.hasGateways || this.site.isSingle) await world.reconcileOthers();
+    if (this.site.hasGateways || this.site.isSingle || this.hasPool) await world.reconcileOthers();
     const asked = result.requeueAfterMs ?? minute;
     this.#pass = {
       version: String(world.sim.store.version()),
@@ -262,11 +291,16 @@ export class Life {
   /** Crash loops alone would take thousands of steps in a month. */
   async #skipTo(now: number): Promise<void> {
     this.world.sim.stop();
-    this.world = await worldFrom({ ...this.world.save(), now }, this.hardware);
-    this.#furnish();
-    for (const watcher of this.watchers) watcher.enter();
+    const from = { ...this.world.save(), now };
+    this.#enter(await createTestWorld({ ...optionsOf(this.hardware), from }));
     await this.world.clock.advance(this.hardware.pullMs + minute);
     this.#calm.since = now - hour;
+  }
+
+  #enter(world: TestWorld): void {
+    this.world = world;
+    this.#furnish();
+    for (const watcher of this.watchers) watcher.enter();
   }
 
   #furnish(): void {
@@ -291,8 +325,8 @@ export class Life {
 
 export const diskError = crashDump('ceph_abort_msg("Unexpected IO error")');
 
-function worldFrom(from: TestWorldState, { bootMs, pullMs }: Hardware): Promise<TestWorld> {
+function optionsOf({ bootMs, pullMs }: Hardware): TestWorldOptions {
   const timing = { bootMs, pullMs, startMs: 5 * second, readyMs: 10 * second, stopMs: 2 * second };
   // the setting has no effect until an application runs
-  return createTestWorld({ devices: {}, from, timing, fencesDeadNodes: true });
+  return { devices: {}, timing, fencesDeadNodes: true };
 }

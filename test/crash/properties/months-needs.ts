@@ -74,6 +74,7 @@ export function watchNeeds(life: Life): Watcher {
         ({ id, uuid, hostname }) =>
           life.ceph.osds.get(id)?.uuid !== uuid &&
           !life.deadDisks.has(uuid) &&
+          !life.migratesOsds &&
           hostname !== life.leaving,
       );
       osds = new Map(life.ceph.osds);

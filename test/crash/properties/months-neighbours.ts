@@ -9,6 +9,7 @@ import { type Errand, hour, type Life, minute, second } from "./months-life.ts";
 import { namespace } from "./months-site.ts";
 
 const pressureTaint = "node.kubernetes.io/disk-pressure";
+const roundMs = 20 * second;
 
 /** Whether the node takes no new Pods, because it lacks disk space. */
 export const isUnderPressure = (node: Node): boolean =>
@@ -44,14 +45,16 @@ export const harmlessNeighbours = {
     yield 3 * hour;
     stop();
   },
+  /** Like Kubernetes' collector of Pods, the janitor makes its round every 20 s. */
   *finishedPodsAreDeleted(life: Life, { forMs }: Choice): Errand {
     life.note("a janitor deletes finished Pods");
     const endsAt = life.now + Math.min(forMs, 15 * minute);
     const finished = () => life.user.list(Pod, namespace).filter(hasEnded);
     while (life.now < endsAt) {
       for (const pod of finished()) life.user.remove(Pod, pod);
-      yield 20 * second;
+      // rounds without work are skipped, to save time
       yield () => life.now >= endsAt || finished().length > 0;
+      yield roundMs - (life.now % roundMs);
     }
   },
 };

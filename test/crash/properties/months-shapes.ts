@@ -40,7 +40,7 @@ const isWhole = (life: Life) =>
   !life.isShutDown && life.user.list(Node).every(hasPower) && lacksOf(life).length === 0;
 
 /** Waits like `jackdaw status --wait`, and until `isDone`. */
-function* untilWhole(life: Life, isDone = () => true): Errand {
+export function* untilWhole(life: Life, isDone = () => true): Errand {
   yield minute;
   yield () => isDone() && isWhole(life);
 }
@@ -121,7 +121,7 @@ function isSpare({ nodes, site }: Life, name: string): boolean {
 }
 
 /** The user makes one change at a time, and begins in a whole cluster. Faults do not wait. */
-const inTurn = (change: (life: Life, choice: Choice) => Errand) =>
+export const inTurn = (change: (life: Life, choice: Choice) => Errand) =>
   function* (life: Life, choice: Choice): Errand {
     const errand = change(life, choice);
     life.changes.push(errand);

@@ -108,6 +108,7 @@ export function stageOf(life: Life): string {
     life.failedAt,
     user.list(Job, namespace).map(({ metadata }) => metadata.uid),
     ceph.quorum,
+    ceph.pools.map(({ pool }) => pool),
     ceph.mgrs.map(({ name }) => name),
     [...ceph.osds.values()].map((osd) => [osd.up, osd.in]),
     pgStatesOf(life),

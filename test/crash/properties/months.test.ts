@@ -1,19 +1,9 @@
 import { expect, test } from "@jest/globals";
 import { type Deed, livesThrough, type Run } from "./months.ts";
-import { type Hardware, hour, minute, second } from "./months-life.ts";
+import { quickHardware as hardware, hour, minute, second } from "./months-life.ts";
 import type { Site } from "./months-site.ts";
 
 const site: Site = { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 };
-
-const hardware: Hardware = {
-  recoveryMs: 30 * second,
-  backfillMs: 5 * minute,
-  osdBootMs: 5 * second,
-  reportMs: 5 * second,
-  mapMs: 3 * second,
-  bootMs: 20 * second,
-  pullMs: 0,
-};
 
 function deed(type: Deed["type"], forMs = 8 * minute, thenMs = hour): Deed {
   return { type, which: 1, forMs, thenMs };
@@ -54,6 +44,13 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
   "an update whose nodes pull for minutes": {
     hardware: { ...hardware, pullMs: 3 * minute },
     deeds: [{ ...deed("update", 0, 20 * minute), which: 2 }],
+  },
+  "an update beside a janitor, whose nodes pull for minutes": {
+    hardware: { ...hardware, pullMs: 3 * minute },
+    deeds: [
+      { ...deed("update", 0, 2 * minute), which: 0 },
+      deed("finishedPodsAreDeleted", 15 * minute),
+    ],
   },
   "a drain that evicts the Pod of a Job": {
     hardware: { ...hardware, pullMs: 3 * minute },

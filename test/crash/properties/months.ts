@@ -7,7 +7,9 @@ import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
 import { disksAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { cordon } from "../../support/drain-node.ts";
+import type { Snapshot } from "../../support/go-back.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
+import { dataErrands } from "./months-data.ts";
 import {
   annotate,
   awaited,
@@ -34,8 +36,9 @@ import {
 } from "./months-life.ts";
 import { lacksOf, watchNeeds } from "./months-needs.ts";
 import { harmlessNeighbours, neighbourErrands } from "./months-neighbours.ts";
+import { type Restore, restoreEtcd, takeSnapshot } from "./months-restore.ts";
 import { boundOn, growFromOneNode, shapeErrands } from "./months-shapes.ts";
-import { diskOf, namespace, type Site, setsOf, sites, zoneIndexOf } from "./months-site.ts";
+import { diskOf, namespace, type Site, sites, zoneIndexOf } from "./months-site.ts";
 import { watchStops } from "./months-stops.ts";
 import { unkindErrands } from "./months-unkind.ts";
 
@@ -65,10 +68,12 @@ function* maintain(life: Life, { which, forMs }: Deed): Errand {
 
 function* addDisk(life: Life, name: string): Errand {
   if (life.site.on === "claims") {
-    const sets = life.cluster.spec.storage?.storageClassDeviceSets ?? [];
-    return edit(life, {
-      storage: setsOf(sets.map(({ count }, zone) => count + Number(zone === zoneIndexOf(name)))),
-    });
+    const { storage } = life.cluster.spec;
+    const storageClassDeviceSets = (storage?.storageClassDeviceSets ?? []).map((set, zone) => ({
+      ...set,
+      count: set.count + Number(zone === zoneIndexOf(name)),
+    }));
+    return edit(life, { storage: { ...storage, storageClassDeviceSets } });
   }
   if (name === life.leaving) return;
   const disks = (life.node(name).metadata.annotations?.[disksAnnotation] ?? "").split(" ");
@@ -136,6 +141,7 @@ const errands = {
   nodeFails: (life: Life, { which, forMs }: Deed) => loseNode(life, nodeOf(life, which), forMs),
   ...fenceErrands,
   ...shapeErrands,
+  ...dataErrands,
   ...unkindErrands,
   ...neighbourErrands,
   /** The nodes come back over several minutes. */
@@ -192,7 +198,8 @@ function natureOf({ type }: Deed): Nature {
   // nothing tells the command that the disks of a deleted Node will return
   if (type === "renameNode") return "other";
   const isUpkeep = ["maintenance", "rollingReboot", "newDisk", "update"].includes(type);
-  if (isUpkeep || type in shapeErrands || type in harmlessNeighbours) return "work";
+  if (isUpkeep || [shapeErrands, dataErrands, harmlessNeighbours].some((some) => type in some))
+    return "work";
   const isFault = ["nodeFails", "applicationsNodeFails", "diskDies", "mgrFails"].includes(type);
   return isFault ? "fault" : "other";
 }
@@ -203,16 +210,18 @@ export interface Run {
   readonly hardware: Hardware;
   readonly deeds: readonly Deed[];
   readonly turns: readonly Turn[];
+  readonly restore?: Restore;
 }
 
 /**
- * Lives through the deeds, and then in peace until all is whole again. Gives the number of states
- * in which `jackdaw status` was judged.
+ * Lives through the deeds, and then in peace until all is whole again. After that, etcd may go back
+ * to a snapshot from among the deeds. Gives the number of states in which `jackdaw status` was
+ * judged.
  *
  * @throws Error if the operator fails its users, or the command gives wrong answers
  */
 export async function livesThrough(run: Run): Promise<number> {
-  const { site, hardware, deeds } = run;
+  const { site, hardware, deeds, restore } = run;
   const life = await Life.begin(site, hardware);
   life.watchers = [watchNeeds(life), watchStops(life)];
   const judge = new Judge(life, run.turns);
@@ -223,7 +232,9 @@ export async function livesThrough(run: Run): Promise<number> {
       life.start(growFromOneNode(life));
       await life.live(day);
     }
-    for (const deed of deeds) {
+    let snapshot: (() => Snapshot) | undefined;
+    for (const [index, deed] of deeds.entries()) {
+      if (index === restore?.deed) snapshot = takeSnapshot(life, restore);
       judge.expect(natureOf(deed));
       life.start(errands[deed.type](life, deed));
       await life.live(deed.thenMs);
@@ -238,6 +249,10 @@ export async function livesThrough(run: Run): Promise<number> {
     if (life.deadDisks.size > 0) await life.live(day);
     const [lack] = lacksOf(life);
     if (lack !== undefined) throw new Error(`after a week of peace, ${lack}`);
+    if (restore !== undefined && snapshot !== undefined) {
+      judge.expect("other");
+      await restoreEtcd(life, snapshot(), restore.unnoticedMs);
+    }
   } catch (error) {
     const said = `the status: ${life.cluster.status?.message ?? ""}`;
     throw new Error([String(error), said, ...life.diary.slice(-40)].join("\n"), { cause: error });
@@ -272,17 +287,46 @@ const hardware: fc.Arbitrary<Hardware> = fc.record({
   pullMs: fc.constantFrom(0, 3 * minute),
 });
 
-const deed: fc.Arbitrary<Deed> = fc.record({
-  type: fc.constantFrom("maintenance", "maintenance", ...(Object.keys(errands) as Deed["type"][])),
-  which: fc.nat(29),
-  forMs: fc.constantFrom(2 * minute, 8 * minute, 15 * minute, 90 * minute, 3 * day),
-  thenMs: fc.constantFrom(10 * second, 2 * minute, 20 * minute, 3 * hour, 7 * day, 30 * day),
-});
+const deedAmong = (types: readonly Deed["type"][]): fc.Arbitrary<Deed> =>
+  fc.record({
+    type: fc.constantFrom(...types),
+    which: fc.nat(29),
+    forMs: fc.constantFrom(2 * minute, 8 * minute, 15 * minute, 90 * minute, 3 * day),
+    thenMs: fc.constantFrom(10 * second, 2 * minute, 20 * minute, 3 * hour, 7 * day, 30 * day),
+  });
 
-/** Months of ordinary maintenance, failures and changes of shape on slow hardware. */
-export const months: fc.Arbitrary<Run> = fc.record({
-  site: fc.constantFrom(...sites),
-  hardware,
-  deeds: fc.array(deed, { minLength: 1, maxLength: 16, size: "max" }),
-  turns,
-});
+const anyDeed = deedAmong([
+  "maintenance",
+  "maintenance",
+  ...(Object.keys(errands) as Deed["type"][]),
+]);
+
+/** What these deeds destroy gets a successor, which an old request could take for it. */
+const destructiveDeed = deedAmong(["recreatePool", "migrateOsds", "moveMon", "replaceNode"]);
+
+const someDeeds = fc.array(anyDeed, { maxLength: 8, size: "max" });
+
+/**
+ * Months of ordinary maintenance, failures and changes of shape on slow hardware, and then a
+ * restore of etcd.
+ */
+export const months: fc.Arbitrary<Run> = fc
+  .record({
+    site: fc.constantFrom(...sites),
+    hardware,
+    before: someDeeds,
+    during: fc.oneof(
+      fc.record({ deed: anyDeed, from: fc.constant("deed" as const) }),
+      fc.record({ deed: destructiveDeed, from: fc.constant("request" as const) }),
+    ),
+    after: someDeeds,
+    turns,
+    // an act begins with few writes, and its daemons then cause hundreds
+    writes: fc.oneof(fc.nat(3), fc.nat(30), fc.nat(300)),
+    unnoticedMs: fc.constantFrom(0, 5 * minute, 90 * minute),
+  })
+  .map(({ before, during, after, writes, unnoticedMs, ...rest }) => ({
+    ...rest,
+    deeds: [...before, during.deed, ...after],
+    restore: { deed: before.length, from: during.from, writes, unnoticedMs },
+  }));

@@ -4,10 +4,27 @@ const deletion = "src/reconcile/deletion";
 const cluster = "src/kinds/ceph-cluster";
 const claims = "src/kinds/object-bucket-claim";
 const oldDeletions = "src/kinds/old-deletions.test.ts";
+const restores = "test/crash/properties/months-restore.test.ts";
 const newLeader = "src/runtime/manager/new-leader.test.ts";
 
 /** A request that a restore of etcd brings back destroys nothing that is newer. */
 export const mutants = [
+  ...inFile("src/kinds/ceph-block-pool/remove.ts", restores, [
+    ["restore-costs-a-pool", "a pool was deleted", "pool === undefined ? [] : [pool]", "[]"],
+  ]),
+  {
+    name: "restore-costs-a-migrated-osd",
+    what: "neither the operator nor its Job asks whether the OSD on the claims is a later one",
+    file: `${deletion}/gate-osd.ts`,
+    find: "&& each.up_from > 0",
+    put: "&& false",
+    and: [{ file: "src/simceph/pods/wipe-osd.ts", find: "holder.upFrom > 0", put: "false" }],
+    test: restores,
+    named: "were migrated",
+  },
+  ...inFile(`${cluster}/mon/decide.ts`, restores, [
+    ["restore-stalls-the-mons", "a mon was replaced", "dismissRemoved(seen) ?? ", ""],
+  ]),
   ...inFile(`${deletion}/creation-time.ts`, oldDeletions, [
     [
       "old-deletion-covers-all",

@@ -1,0 +1,81 @@
+// The errands in which the user gives up data or keys, and gets new ones under the same names.
+
+import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
+import { keyOf, Secret } from "../../../src/kube/index.ts";
+import { forceDeletion } from "../../../src/reconcile/deletion/is-forced.ts";
+import { objectOf } from "../../support/store-objects.ts";
+import { storeData } from "../store-data.ts";
+import { type Choice, edit } from "./months-deeds.ts";
+import { type Errand, type Life, minute } from "./months-life.ts";
+import { inTurn, untilWhole } from "./months-shapes.ts";
+import { namespace } from "./months-site.ts";
+
+export const vaultToken = {
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: { namespace, name: "vault-token" },
+  data: { token: btoa("t") },
+} as const;
+
+const poolOf = ({ user }: Life) => user.get(CephBlockPool, { namespace, name: "images" });
+
+/** Creates the pool, and stores volumes in it. The user may delete it at any time. */
+function* createPool(life: Life): Errand {
+  life.note("the pool images is created");
+  life.hasPool = true;
+  const failureDomain = life.site.on === "disks" ? "host" : "zone";
+  const pool = objectOf(CephBlockPool, "images", { failureDomain, replicated: { size: 3 } });
+  const annotations = { [forceDeletion]: "true" };
+  life.user.create(CephBlockPool, { ...pool, metadata: { ...pool.metadata, annotations } });
+  yield* untilWhole(life, () => poolOf(life)?.status?.phase === "Ready");
+  storeData(life.world.sim);
+}
+
+function* recreatePool(life: Life, { forMs }: Choice): Errand {
+  if (poolOf(life) === undefined) yield* createPool(life);
+  const pool = poolOf(life);
+  life.note("the pool images is deleted by force");
+  if (pool !== undefined) life.user.remove(CephBlockPool, pool);
+  yield () => poolOf(life) === undefined;
+  // the manual says that a deletion also covers what was created within 2 minutes
+  yield forMs + minute;
+  yield* createPool(life);
+}
+
+/** The OSDs on claims become encrypted, with their passphrases in Vault, or plain again. */
+function* migrateOsds(life: Life): Errand {
+  if (life.site.on !== "claims") return;
+  if (life.user.get(Secret, keyOf(vaultToken)) === undefined) life.user.create(Secret, vaultToken);
+  const { storage, security } = life.cluster.spec;
+  const connectionDetails = { KMS_PROVIDER: "vault", VAULT_ADDR: "https://vault.example:8200" };
+  const storageClassDeviceSets = (storage?.storageClassDeviceSets ?? []).map((set) => ({
+    ...set,
+    encrypted: set.encrypted !== true,
+  }));
+  const uuids = () => [...life.ceph.osds.values()].map(({ uuid }) => uuid);
+  const former = uuids();
+  life.migratesOsds = true;
+  edit(life, {
+    security: {
+      ...security,
+      kms: { connectionDetails, tokenSecretName: vaultToken.metadata.name },
+    },
+    storage: { storageClassDeviceSets, migration: { confirmation: "yes-really-migrate-osds" } },
+  });
+  yield* untilWhole(life, () => !uuids().some((uuid) => former.includes(uuid)));
+  life.migratesOsds = false;
+}
+
+function* rotateKeys(life: Life): Errand {
+  const { security } = life.cluster.spec;
+  const keyGeneration = (security?.cephx?.daemon?.keyGeneration ?? 1) + 1;
+  const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration } as const;
+  edit(life, { security: { ...security, cephx: { daemon } } });
+  yield* untilWhole(life, () => life.cluster.status?.cephx?.admin?.keyGeneration === keyGeneration);
+}
+
+export const dataErrands = {
+  recreatePool: inTurn(recreatePool),
+  migrateOsds: inTurn(migrateOsds),
+  rotateKeys: inTurn(rotateKeys),
+};

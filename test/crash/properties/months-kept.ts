@@ -1,0 +1,41 @@
+// What a restore of etcd must not cost: anything that users have in Ceph, and any OSD's data.
+
+import { ledgerOf } from "../ledger.ts";
+import type { Wishes } from "../wishes.ts";
+import type { Life, Watcher } from "./months-life.ts";
+
+const noWishes: Wishes = {
+  deleted: () => [],
+  lastDeleted: () => [],
+  hadRetainingClass: () => false,
+};
+
+/** The entries of the ledger, and the pools' ids, since a new pool can have the same name. */
+const dataOf = ({ ceph: state, user: store }: Life): string[] => [
+  ...ledgerOf({ state, store, wishes: noWishes }).map(([what]) => what),
+  ...state.pools.map(({ pool, pool_name }) => `pool ${pool_name} with the id ${pool}`),
+];
+
+/** The uuids of the OSDs that Ceph has, and whose disks have their data. */
+function soundOsdsOf({ ceph, world }: Life): string[] {
+  const onDisks = [...world.disks.save().values()].flatMap(({ content }) =>
+    content.type === "osd" ? [content.uuid] : [],
+  );
+  return [...ceph.osds.values()].map(({ uuid }) => uuid).filter((uuid) => onDisks.includes(uuid));
+}
+
+/** Throws as soon as something is gone that exists now, except an OSD that the user gives up. */
+export function watchKept(life: Life): Watcher {
+  const data = dataOf(life);
+  const osds = soundOsdsOf(life);
+  return {
+    enter: () => {},
+    check: () => {
+      const left = new Set([...dataOf(life), ...soundOsdsOf(life), ...life.deadDisks.keys()]);
+      const lostData = data.find((what) => !left.has(what));
+      if (lostData !== undefined) throw new Error(`the restore has cost ${lostData}`);
+      const lostOsd = osds.find((uuid) => !left.has(uuid));
+      if (lostOsd !== undefined) throw new Error(`the restore has cost the OSD ${lostOsd}`);
+    },
+  };
+}

@@ -1,0 +1,36 @@
+import { expect, test } from "@jest/globals";
+import { type Deed, livesThrough } from "./months.ts";
+import { hour, minute, quickHardware } from "./months-life.ts";
+import type { Restore } from "./months-restore.ts";
+import type { Site } from "./months-site.ts";
+
+const onDisks: Site = { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 };
+const onClaims: Site = { ...onDisks, osdsEach: 2, on: "claims" };
+
+/** A run with one deed, during which etcd is saved. */
+function savedIn(site: Site, type: Deed["type"], from: Restore["from"], writes = 0) {
+  const deeds = [{ type, which: 1, forMs: 8 * minute, thenMs: hour }];
+  return { site, deeds, restore: { deed: 0, from, writes, unnoticedMs: 5 * minute } };
+}
+
+test.each(
+  Object.entries({
+    "a mon was replaced on three nodes": savedIn(onDisks, "moveMon", "deed"),
+    "a pool was deleted and created again": savedIn(onDisks, "recreatePool", "request"),
+    "the OSDs were migrated": savedIn(onClaims, "migrateOsds", "request"),
+    "a claim got another volume": savedIn(onClaims, "diskDies", "deed"),
+    "the operator created a claim": savedIn(onClaims, "newDisk", "deed", 1),
+  }),
+)(
+  "a restore of etcd loses nothing and ends whole, if since its snapshot %s",
+  async (_name, run) => {
+    const states = await livesThrough({
+      ...run,
+      hardware: quickHardware,
+      turns: ["looks", "rests", "rests"],
+    });
+
+    expect(states).toBeGreaterThan(0);
+  },
+  120_000,
+);

@@ -32,6 +32,9 @@ import { explainMonExit, storeAnswerOf } from "./pod/explain-exit.ts";
 /** Milliseconds that mons with running Pods get to form a quorum. */
 const patienceMs = 15_000;
 
+/** Milliseconds for which a mon may be out of quorum after its restart, before it is a worry. */
+const restartMs = 120_000;
+
 /** Why the operator changes no mon in this pass. */
 export type MonsFact =
   /**
@@ -344,8 +347,9 @@ function countOf({ views }: MonPlan, placed: readonly PlacedMon[]): string {
 }
 
 /** How many mons are in quorum and updated, and what keeps each of the others. */
-export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
-  const troubles = sayAway(world, plan, placed);
+export function sayMons(findings: MonFindings): string {
+  const { plan, placed, rollout } = findings;
+  const troubles = sayAway(findings);
   const inQuorum = `${countOf(plan, placed)} in quorum`;
   const head =
     rollout.progress === undefined
@@ -359,13 +363,14 @@ export function sayMons({ world, plan, placed, rollout }: MonFindings): string {
  * What keeps mons out of quorum. Those whose Pods have the same trouble share a sentence, unless
  * one is going to be replaced.
  */
-function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string[] {
+function sayAway(findings: MonFindings): string[] {
+  const { world, plan, placed } = findings;
   const shared: Troubled[] = [];
   const single: string[] = [];
   for (const mon of placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? [])) {
     const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
     const next =
-      at === undefined || at <= world.now
+      at === undefined || at <= world.now || isRestarting(findings, mon)
         ? ""
         : `; it will be replaced ${sayWhen(mon, at, world.now)} unless it comes back`;
     const trouble = troubleOfPod(world, mon.id, placed);
@@ -375,6 +380,14 @@ function sayAway(world: World, plan: MonPlan, placed: readonly PlacedMon[]): str
     else if (words !== undefined) single.push(`${nameMon(mon)} ${words}${next}`);
   }
   return [...sayTroubles(shared, world.now, placed.length), ...single];
+}
+
+/** Whether the operator has just restarted the mon, and nothing suggests that it will stay away. */
+function isRestarting({ world, rollout }: MonFindings, { id, node, out }: MonView): boolean {
+  const isBeingChanged = rollout.progress !== undefined && rollout.moving.includes(`mon.${id}`);
+  const hasJustLeft = out !== undefined && world.now - out.since < restartMs;
+  const canStart = node === "takesPods" && troubleOfPod(world, id) === undefined;
+  return isBeingChanged && hasJustLeft && canStart;
 }
 
 /**

@@ -61,6 +61,20 @@ async function messagesUntil(
 const isReady = (message: string) => message.startsWith("Cluster created successfully");
 
 describe("an update of Ceph", () => {
+  test("announces the replacement of a restarted mon only when it stays away", async () => {
+    const world = await reefCluster({ timing: { readyMs: 170_000 } });
+    await want(world, tentacle);
+    await messagesUntil(world, (message) => message.includes("mon.a is being changed"));
+    const messageAfter = async (ms: number) => {
+      await world.clock.advance(ms);
+      await world.reconcile(key);
+      return (await world.cluster()).status?.message;
+    };
+
+    expect(await messageAfter(20_000)).toMatch(/mon a on node1 is not ready \(since \S+\)$/);
+    expect(await messageAfter(120_000)).toMatch(/mon a on node1 .*; it will be replaced at /);
+  });
+
   test("updates mons, then mgrs, then OSDs, then the rest, one after another, and ends with the OSDs' release", async () => {
     const world = await reefCluster();
     const order: string[] = [];
@@ -91,15 +105,15 @@ describe("an update of Ceph", () => {
       "Trying the image of Ceph 20.2.4 on each node before the update: 0 of 3 have run it; meanwhile the cluster stays at 18.2.7",
       "Updating mons: 0 of 3 at 20.2.4, 3 of 3 in quorum; mon.a is being changed",
       expect.stringMatching(
-        /^Updating mons: 0 of 3 at 20.2.4, 2 of 3 in quorum; mon a on node1 is not ready \(since \d/,
+        /^Updating mons: 0 of 3 at 20.2.4, 2 of 3 in quorum; mon a on node1 is not ready \(since \S+\)$/,
       ),
       "Updating mons: 1 of 3 at 20.2.4, 3 of 3 in quorum; mon.b is being changed",
       expect.stringMatching(
-        /^Updating mons: 1 of 3 at 20.2.4, 2 of 3 in quorum; mon b on node2 is not ready \(since \d/,
+        /^Updating mons: 1 of 3 at 20.2.4, 2 of 3 in quorum; mon b on node2 is not ready \(since \S+\)$/,
       ),
       "Updating mons: 2 of 3 at 20.2.4, 3 of 3 in quorum; mon.c is being changed",
       expect.stringMatching(
-        /^Updating mons: 2 of 3 at 20.2.4, 2 of 3 in quorum; mon c on node3 is not ready \(since \d/,
+        /^Updating mons: 2 of 3 at 20.2.4, 2 of 3 in quorum; mon c on node3 is not ready \(since \S+\)$/,
       ),
       "Updating mgrs: 0 of 2 at 20.2.4, 2 of 2 running; mgr.b is being changed",
       "Updating mgrs: 0 of 2 at 20.2.4, 1 of 2 running; mgr.b is being changed",

@@ -97,7 +97,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.8
         annotations:
           summary: All OSDs of a node of Ceph cluster {{ $labels.cluster }} are down
-          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDDown
         expr: max by (cluster, namespace, ceph_daemon) (ceph_osd_up) == 0
         for: 5m
@@ -107,7 +107,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.2
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} is down"
-          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDNearFull
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_NEARFULL"}) == 1
         for: 5m
@@ -145,7 +145,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} had to repair many read errors
-          description: Ceph has repaired many unreadable objects from other copies, so the disk is probably failing. Check the disk's SMART data, and the kernel log of its node. If it has errors, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details.
+          description: Ceph has repaired many unreadable objects from other copies, so the disk is probably failing. Check the disk's SMART data, and the kernel log of its node. If it has errors, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details.
       - alert: CephOSDTimeoutsPublicNetwork
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_SLOW_PING_TIME_FRONT"}) == 1
         for: 1m
@@ -172,7 +172,7 @@ groups:
           type: ceph_default
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} has a disk of another size than its metadata says
-          description: The disk has another size than the OSD has recorded, so the OSD may crash. While all other OSDs are up, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details.
+          description: The disk has another size than the OSD has recorded, so the OSD may crash. While all other OSDs are up, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details.
       - alert: CephDeviceFailurePredicted
         expr: max by (cluster, namespace) (ceph_health_detail{name="DEVICE_HEALTH"}) == 1
         for: 1m
@@ -181,7 +181,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} expects a disk to fail soon
-          description: "Ceph expects a disk to fail soon. See when; `ceph device info DEVICE` has the details: `ceph device ls`. Before then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
+          description: "Ceph expects a disk to fail soon. See when; `ceph device info DEVICE` has the details: `ceph device ls`. Before then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephDeviceFailurePredictionTooHigh
         expr: max by (cluster, namespace) (ceph_health_detail{name="DEVICE_HEALTH_TOOMANY"}) == 1
         for: 1m
@@ -191,7 +191,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.7
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} expects so many disks to fail that it cannot empty all of them
-          description: "Ceph expects so many disks to fail that it cannot empty all of them. Add disks first; see which ones fail: `ceph device ls`. Then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks.md). `jackdaw status` shows the details."
+          description: "Ceph expects so many disks to fail that it cannot empty all of them. Add disks first; see which ones fail: `ceph device ls`. Then, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephDeviceFailureRelocationIncomplete
         expr: max by (cluster, namespace) (ceph_health_detail{name="DEVICE_HEALTH_IN_USE"}) == 1
         for: 1m
@@ -242,7 +242,7 @@ groups:
           type: ceph_default
         annotations:
           summary: '{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} takes {{ printf "%.0f" $value }} ms for a write, far longer than other OSDs'
-          description: One slow disk delays every write that has a copy on it. `jackdaw status` names its node, device and serial number. Check the load of that node, the OSD's CPU limit, and the disk's SMART data and write cache before you replace it (docs/troubleshooting.md#it-is-slow).
+          description: One slow disk delays every write that has a copy on it. `jackdaw status` names its node, device and serial number. Check the load of that node, the OSD's CPU limit, and the disk's SMART data and write cache before you replace it (docs/troubleshoot/slow.md).
       - alert: CephPGImbalance
         expr: |-
           abs(

@@ -502,7 +502,7 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
 
   expect(verdictsOf(stalled)[0]).toBe("fault RemovingOSDs");
   expect(stalled.problems[0]?.detail).toMatch(/add a disk first.*ceph osd destroy 1/);
-  expect(stalled.problems[0]?.remedy[0]?.text).toContain("docs/disks.md#if-no-other-host");
+  expect(stalled.problems[0]?.remedy[0]?.text).toContain("docs/disks/replace.md#if-no-other-host");
 
   const message = "1 slow ops, oldest one blocked for 203 sec, mon.a has slow ops";
   world.ceph.setHealth("SLOW_OPS", { severity: "HEALTH_WARN", message });

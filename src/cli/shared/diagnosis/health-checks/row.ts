@@ -109,7 +109,7 @@ export function setOption(
 export function replaceOsd({ isRook }: Pick<Named, "isRook">, when: string): Advice {
   const how = isRook
     ? "as Rook's page on OSD management describes"
-    : "with the annotation `osd.rook.io/replace` (docs/disks.md)";
+    : "with the annotation `osd.rook.io/replace` (docs/disks/replace.md)";
   return advise(`${when}, replace one OSD at a time, ${how}`);
 }
 

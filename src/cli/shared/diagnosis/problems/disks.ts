@@ -150,7 +150,7 @@ function sayPlace(around: Surroundings, suspect: Suspect): string {
 }
 
 const helpWithHardware: Readonly<Advice> = advise(
-  "check the disk's SMART data and write cache, and the node's kernel log (docs/troubleshooting.md#it-is-slow)",
+  "check the disk's SMART data and write cache, and the node's kernel log (docs/troubleshoot/slow.md)",
 );
 
 function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect): Problem {
@@ -176,7 +176,7 @@ function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect)
 const sayClass = (name: string) => (name === "" ? "" : ` of class ${name}`);
 
 const helpIfLoadIsLow: Readonly<Advice> = advise(
-  "if the load is low, check the disks' SMART data, and whether they suit Ceph (docs/troubleshooting.md#it-is-slow)",
+  "if the load is low, check the disks' SMART data, and whether they suit Ceph (docs/troubleshoot/slow.md)",
 );
 
 function slowClassProblem(
@@ -236,7 +236,7 @@ function helpWithCpuLimit(around: Surroundings, suspect: Suspect): Advice | unde
 /** Says what a replacement does to the copies. `osds` are those that it would take out. */
 function helpToReplace(seen: Observed, when: string, osds: readonly string[]): Advice[] {
   const helpIfShared = advise(
-    `${when}, remove all ${osds.length} OSDs that use it, one at a time, and pull it only after the last one (docs/disks.md#replace-a-disk-that-several-osds-use)`,
+    `${when}, remove all ${osds.length} OSDs that use it, one at a time, and pull it only after the last one (docs/disks/replace.md#replace-a-disk-that-several-osds-use)`,
   );
   return [
     osds.length > 1 ? helpIfShared : replaceOsd({ isRook: isRook(seen) }, when),

@@ -37,5 +37,5 @@ test("the tests on the page patterns pass", () => {
 
   node("test/support/bundle.mjs", `${folder}/operator.test.ts`, `${folder}/tests.mjs`);
 
-  expect(node("--test-reporter=tap", `${folder}/tests.mjs`)).toMatch(/# pass 2\n# fail 0\n/);
+  expect(node("--test-reporter=tap", `${folder}/tests.mjs`)).toMatch(/# pass 3\n# fail 0\n/);
 });

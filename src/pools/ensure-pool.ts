@@ -13,7 +13,7 @@ import { gate, nothing, type Permission, type Refusal } from "../reconcile/delet
 import { inactiveSeconds, observeInactive } from "../reconcile/health/observe.ts";
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
-import { type Sentence } from "../reconcile/pass/pass-result.ts";
+import type { Sentence } from "../reconcile/pass/pass-result.ts";
 import { ensureCreationOptions } from "./creation-options.ts";
 import { countDomains, isPlain, placesOf } from "./crush-places.ts";
 import { neededDomains, ruleOf, wantedPlaces } from "./crush-rules.ts";

@@ -31,7 +31,8 @@ export async function troubleOfWrite(
 
 /**
  * The trouble of an object that the API server rejects with this message. `fields` configure its
- * Pod, if it has one.
+ * Pod, if it has one. A builder of Pods can also refuse an oversized argument, so those who write
+ * such objects use `troubleOfWrite`.
  */
 export function rejectionTrouble(
   message: string,

@@ -56,6 +56,7 @@ import {
   unsure,
 } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
+import type { Sentence } from "../../reconcile/pass/pass-result.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
 import type { World } from "./observe.ts";
@@ -223,7 +224,7 @@ async function ensureSnapshots(
   const { object, name } = world;
   const { ceph } = act;
   const snapshotSchedules: object[] = [];
-  const remarks: string[] = [];
+  const remarks: Sentence[] = [];
   let outcome: StepOutcome<FilesystemReason> = done;
   for (const wanted of wantedSnapshots(object)) {
     const found = await snapSchedules(ceph, name, wanted.path);

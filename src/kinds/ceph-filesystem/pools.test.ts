@@ -151,3 +151,12 @@ test("a pool whose unnamed entry leaves the spec keeps its copies and quota unti
     quota_max_bytes: 2 ** 30,
   });
 });
+
+test("says once what keeps several pools from being created", async () => {
+  const inRacks = (name: string) => ({ ...named(name), failureDomain: "rack" });
+  const { ready } = await after({
+    dataPools: [copies, named("replicated"), inRacks("one"), inRacks("two")],
+  });
+
+  expect(ready?.message).toContain("myfs-one (also myfs-two)");
+});

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { readAnswer } from "../../../../daemons/diagnosis/script-answer.ts";
-import { explainRefusal, refusalCodes } from "./device-refusal.ts";
+import { explainRefusal, explainRefusalOfClaim, refusalCodes } from "./device-refusal.ts";
 
 const scripts = [
   "devices",
@@ -114,3 +114,16 @@ describe("why a device is not used", () => {
     }
   });
 });
+
+test.each([
+  ["fileSystem", "ext4", true],
+  ["signature", "crypto_LUKS", false],
+  ["signature", "mpath_member", false],
+] as const)(
+  "the advice for a claim with the %s %s is to delete it: %s",
+  (code, name, isDeleted) => {
+    const { help } = explainRefusalOfClaim({ code, name });
+
+    expect(help.includes("delete the claim")).toBe(isDeleted);
+  },
+);

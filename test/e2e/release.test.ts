@@ -138,7 +138,7 @@ describe("a release", () => {
         `${home}/blob/v${version}/docs/reference/fields.md`,
       );
       expect(await alone("kubectl jackdaw help backup")).toMatch(
-        /^Usage: kubectl jackdaw backup [^]*https:\S+\/docs\/operating\.md/,
+        /^Usage: kubectl jackdaw backup [^]*https:\S+\/docs\/operate\/back-up\.md/,
       );
     });
 

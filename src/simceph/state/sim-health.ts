@@ -1,6 +1,7 @@
 import type { HealthCheck, HealthReport, HealthStatus } from "../../ceph/commands/health.ts";
 import { isDegraded, standbysFor } from "./mds.ts";
 import { reportedPgs } from "./pg-reports.ts";
+import { pgStates } from "./placement-groups.ts";
 import { keyChecks } from "./sim-keys.ts";
 import { spaceChecks } from "./sim-space.ts";
 import { globalSetting, type SimHealthCheck, type SimState } from "./sim-state.ts";
@@ -89,7 +90,7 @@ function ownChecks(state: SimState): [string, SimHealthCheck][] {
       }),
     );
   for (const { state_name, count } of reportedPgs(state)) {
-    if (!state_name.includes("active") && state_name !== "peering")
+    if (isUnavailable(state, state_name))
       warn("PG_AVAILABILITY", `Reduced data availability: ${count} pg inactive`, count);
     else if (/undersized|degraded/.test(state_name))
       warn("PG_DEGRADED", `Degraded data redundancy: ${count} pg undersized`, count);
@@ -158,4 +159,13 @@ function diskChecks(state: SimState): [string, SimHealthCheck][] {
     ],
   ];
   return checks.filter(([, { count }]) => count !== 0);
+}
+
+/**
+ * Ceph warns of PGs that have not been active for a while. So peering raises no warning, unless it
+ * is a moment in a longer outage.
+ */
+function isUnavailable(state: SimState, reported: string): boolean {
+  if (reported !== "peering") return !reported.includes("active");
+  return pgStates(state).some(({ state_name }) => !state_name.includes("active"));
 }

@@ -34,7 +34,10 @@ export function volumesOf(pod: Pod, { disks, view }: ClaimSurroundings): Map<str
   return new Map(volumes);
 }
 
-/** The passphrase that a Pod gets. The simulated Vault always answers, and never changes one. */
+/**
+ * The passphrase that a Pod gets, in base64. The simulated Vault always answers, and never changes
+ * one.
+ */
 export function passphraseOf(
   pod: Pod,
   request: string,
@@ -52,7 +55,7 @@ export function passphraseOf(
   ];
   const needed = volumesOf(pod, surroundings).get("data")?.passphrase ?? inSecret;
   return vault && (inSecret === undefined || inSecret !== needed)
-    ? `in Vault for ${claims.data}`
+    ? btoa(`in Vault for ${claims.data}`)
     : inSecret;
 }
 

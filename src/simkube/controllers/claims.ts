@@ -38,7 +38,7 @@ export function missingClaim(store: TypedStore, pod: Pod): string | undefined {
 /** Binds the volume whose `claimRef` has the claim's name and no uid, and returns its name. */
 function takeReservedVolume(
   store: TypedStore,
-  { metadata: { namespace, name, uid } }: PersistentVolumeClaim,
+  { metadata: { namespace = "", name = "", uid = "" } }: PersistentVolumeClaim,
 ): string | undefined {
   const volume = store
     .list(PersistentVolume)

@@ -4,7 +4,8 @@ import { start } from "../../../src/cli/commands/shutdown/start.ts";
 import { decide, type Status } from "../../../src/cli/shared/diagnosis/decide.ts";
 import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import type { Step } from "../../../src/cli/shared/findings/remedy.ts";
-import { Deployment } from "../../../src/kube/kinds.ts";
+import { passphraseName } from "../../../src/kinds/ceph-cluster/storage/osd-claims.ts";
+import { Deployment, PersistentVolumeClaim, Secret } from "../../../src/kube/kinds.ts";
 import { recoverIn } from "../../support/recover-world.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
 import { awaited } from "./months-deeds.ts";
@@ -39,7 +40,18 @@ export async function safeStatus(life: Life): Promise<Status> {
 
 function* startCluster(life: Life): Errand {
   const tools = toolsIn(life.world, (line) => life.note(line));
-  yield* awaited(start(tools, { timeoutMs: minute, isForced: false, isDryRun: false }));
+  yield* awaited(start(tools, { timeoutMs: minute, isForced: false }));
+}
+
+/** `jackdaw recover` does not ask Vault, so the user copies its passphrases into Secrets. */
+function copyFromVault({ user, world }: Life): Secret[] {
+  return user.list(PersistentVolumeClaim, namespace).flatMap((claim) => {
+    const { passphrase } = world.disks.volume(claim);
+    const metadata = { namespace, name: passphraseName(claim.metadata.name) };
+    if (passphrase === undefined || user.get(Secret, metadata) !== undefined) return [];
+    const data = { "dmcrypt-key": passphrase };
+    return user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata, data });
+  });
 }
 
 /** Runs a command if it is one that changes something. */
@@ -49,8 +61,10 @@ async function run(life: Life, line: string): Promise<void> {
   if (deployment !== undefined) life.user.remove(Deployment, deployment);
   if (line.startsWith("jackdaw start")) life.start(startCluster(life));
   if (!line.startsWith("jackdaw recover")) return;
+  const copies = copyFromVault(life);
   const { output } = await recoverIn(life.world, {}, { startsDaemons: false });
-  life.note(output.slice(-900));
+  for (const copy of copies) life.user.remove(Secret, copy);
+  life.note(output);
   if (output.includes("--rebuild")) throw new Error("jackdaw recover advises a rebuild");
 }
 

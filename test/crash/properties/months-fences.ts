@@ -8,6 +8,7 @@ import { fenceToleration, silentSince } from "../../../src/csi/observe/out-of-se
 import { ConfigMap, Node, Pod } from "../../../src/kube/kinds.ts";
 import { hasPower, isOutOfService } from "../../../src/simkube/controllers/nodes.ts";
 import { declareAddresses, runApplication, runNodePlugin } from "../../support/applications.ts";
+import { refusingWebhook } from "../../support/namespace-limits.ts";
 import { isShutOut } from "../fence-invariants.ts";
 import { awaited, type Choice, isFree, loseNode, nodeOf, power } from "./months-deeds.ts";
 import { type Errand, hour, type Life, minute, second } from "./months-life.ts";
@@ -24,6 +25,8 @@ const isRecorded = (life: Life, name: string) =>
  * or afterwards. The plugins of the odd nodes tolerate the taint.
  */
 function* startApplication(life: Life, name: string): Generator<number, boolean> {
+  // its controller would try again until the webhook accepts Pods
+  while (life.unkindness?.named === refusingWebhook) yield 10 * minute;
   if (!isInService(life, name) || isRecorded(life, name)) return false;
   declareAddresses(life.user);
   const hasPlugin =

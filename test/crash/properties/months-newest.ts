@@ -36,7 +36,7 @@ function manifestsOf(life: Life, kind: Kind<Manifest>): Step {
       if (!newest.some(({ metadata }) => metadata.name === found.metadata.name))
         life.user.remove(kind, found);
     for (const { status: _status, ...object } of newest) {
-      const { name, annotations } = object.metadata;
+      const { name = "", annotations = {} } = object.metadata;
       const found = life.user.get(kind, keyOf(object));
       if (found === undefined)
         life.user.create(kind, { ...object, metadata: { namespace, name, annotations } });
@@ -64,7 +64,7 @@ function nodesOf(life: Life): Step {
   };
 }
 
-function reserveVolume({ user }: Life, name: string, claim: string | undefined): void {
+function reserveVolume({ user }: Life, name: string, claim: string): void {
   user.create(PersistentVolume, {
     apiVersion: "v1",
     kind: "PersistentVolume",

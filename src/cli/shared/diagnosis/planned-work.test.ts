@@ -375,6 +375,19 @@ describe("a restart of mons", () => {
     expect(await stateAfter(15)).toBe("outage");
   });
 
+  test("is no mere election if half of them have been away for minutes", async () => {
+    const { world, stateAfter } = await restarted(["a"]);
+    await world.clock.advance(600_000);
+    await world.kube.delete(Deployment, keyOf("rook-ceph-mon-c"));
+    for (const { metadata } of await world.kube.list(Pod, { labels: { mon: "a" } }))
+      await world.kube.delete(Pod, metadata);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+
+    expect(await stateAfter(15)).toBe("outage");
+  });
+
   test("is no mere election if most of them have just returned from a long absence", async () => {
     const { world, look } = await plannedScene();
     const power = async (state: string) => {

@@ -268,7 +268,7 @@ function haveMonsBeenAway(seen: Observed): boolean {
     (pod) => isReady(pod) && hasStartedLate(seen, pod),
   );
   const absent = away.length + returned.length;
-  return absent * 2 > labelled(seen.deployments, "app", apps.mon).length;
+  return absent * 2 >= labelled(seen.deployments, "app", apps.mon).length;
 }
 
 /** Whether a mon has just joined or got another Pod, so that the mons may be electing a leader. */

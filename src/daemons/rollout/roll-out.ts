@@ -13,6 +13,7 @@ import { type DaemonState, decideRollout } from "./decide.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
 import { refusedPodTrouble } from "./explain-refusal.ts";
 import type { Held, HoldReason } from "./hold.ts";
+import { incurableByImage } from "./incurable.ts";
 import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
 import { isLasting, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
@@ -181,9 +182,12 @@ async function takeTurn<Own>(
     daemons: managed,
     states: seen,
   });
-  const states = seen.map((state) =>
-    blockers.get(state.daemon)?.type === "spec" ? { ...state, isRejected: true } : state,
-  );
+  const incurable = await incurableByImage(world, act, wanted, { managed, states: seen });
+  const states = seen.map((state) => ({
+    ...state,
+    ...(blockers.get(state.daemon)?.type === "spec" && { isRejected: true }),
+    ...(incurable.has(state.daemon) && { trouble: undefined }),
+  }));
   const unfit = options.mayChange ? unfitOf(managed, blockers, options) : [];
   const decision = decideRollout(states, options);
   const apply = (daemons: readonly string[]) =>

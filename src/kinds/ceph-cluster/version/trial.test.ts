@@ -309,6 +309,22 @@ describe("the image of a patch release", () => {
     expect(await unready(world)).toEqual([]);
   });
 
+  test.each([
+    ["does not reach a daemon that only lacks its node", {}, [old]],
+    ["reaches it beside another change", { annotations: { mon: { team: "x" } } }, [patch, old]],
+  ])("%s", async (_name, alongside, images) => {
+    const world = await start();
+    await detect(world);
+    cannotPull(world, ["node1", "node2", "node3"]);
+    await world.kube.mergePatch(Node, { name: "node1" }, { spec: { unschedulable: true } });
+    const [pod] = await world.kube.list(Pod, { labels: { mon: "a" } });
+    await world.kube.delete(Pod, { ...key, name: pod?.metadata.name ?? "" });
+
+    await change(world, alongside, 8);
+
+    expect(await monImages(world)).toEqual(images);
+  });
+
   test("keeps a gateway on its old image until its own node has run the new one", async () => {
     const world = await start();
     const onNode4 = structuredClone(onFirstThree);

@@ -39,6 +39,12 @@ export const mutants = [
   ...inFile(`${engine}/roll-out.ts`, months, [
     ["restart-on-a-node-without-the-image", "cannot pull", "!untried.has(daemon)", "true"],
   ]),
+  ...inFile(`${engine}/roll-out.ts`, `${version}/trial.test.ts`, [
+    ["untried-image-while-away", "only lacks its node", "incurable.has(state.daemon)", "false"],
+  ]),
+  ...inFile(`${engine}/incurable.ts`, `${version}/trial.test.ts`, [
+    ["cure-awaits-the-trial", "beside another change", " && lacksOnlyImage(each)", ""],
+  ]),
   ...inFile(`${engine}/fit-quotas.ts`, months, [
     [
       "restart-beyond-a-quota",

@@ -6,7 +6,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { named, selectedBy } from "../lookups.ts";
-import { creationFailure, hasEnded } from "../pod/pods.ts";
+import { creationFailure, hasEnded, readySince, timeOf } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
 import { advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
@@ -50,16 +50,27 @@ export function deploymentTrouble(
   if (refused !== undefined) return creationTrouble(refused.message, refused.since);
   const scaled = scaledDown(deployment);
   if (scaled !== undefined) return scaleTrouble(deployment, scaled);
-  const here = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
+  const recent = pods.filter((pod) => !hasRunAfter(deployment, pod));
+  const here = recent.filter((pod) => pod.metadata.deletionTimestamp === undefined);
   const begun = here.filter((pod) => !hasEnded(pod));
   // a Pod that has ended, such as an evicted one, says nothing once it has a successor
   const staying = begun.length > 0 ? begun : here;
   // new Pods wait until the old ones are gone
-  const [trouble] = (staying.length > 0 ? staying : pods).flatMap(
+  const [trouble] = (staying.length > 0 ? staying : recent).flatMap(
     (pod) =>
       podTroubleOf(pod, { ...around, warning: around.warnings?.get(pod.metadata.uid) }) ?? [],
   );
   return trouble;
+}
+
+/** Milliseconds within which a Deployment's conditions follow the end of its Pod. */
+const followsWithinMs = 30_000;
+
+/** Whether a Pod has ended, and the Deployment has been available since. Evicted Pods stay long. */
+function hasRunAfter({ status }: Deployment, pod: Pod): boolean {
+  if (!hasEnded(pod)) return false;
+  const available = status?.conditions?.find(({ type }) => type === "Available");
+  return (timeOf(available?.lastTransitionTime) ?? 0) - readySince(pod) > followsWithinMs;
 }
 
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "@jest/globals";
 import { remediesOf, statusScene } from "../../../../../test/support/status-scene.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { hasEnded } from "../../../../daemons/pod/pods.ts";
-import { keyOf, Node, Pod } from "../../../../kube/index.ts";
+import { Deployment, keyOf, Node, Pod } from "../../../../kube/index.ts";
 import { typedStore } from "../../../../simkube/index.ts";
 
 const lack = "The node was low on resource: ephemeral-storage.";
@@ -73,6 +73,22 @@ describe("evictions of a daemon that has come back", () => {
     ]);
     await world.clock.advance(3_600_000);
     expect((await after(20)).problems).toEqual([]);
+  });
+
+  test("are not the cause when it is restarted later", async () => {
+    const { world, kube, after } = await statusScene();
+    await evict(world, firstOsd);
+    await after(7200, 600);
+    const running = (await kube.list(Pod, { labels: firstOsd })).filter((pod) => !hasEnded(pod));
+    await kube.mergePatch(Pod, keyOf(running[0] as Pod), { metadata: { finalizers: ["a/b"] } });
+    const template = { metadata: { annotations: { restarted: "now" } } };
+    const osd = { namespace: "rook-ceph", name: "rook-ceph-osd-0" };
+    await kube.mergePatch(Deployment, osd, { spec: { template } });
+
+    const status = await after(5, 5);
+
+    expect(status.state).toBe("progress");
+    expect(JSON.stringify(status.problems)).not.toContain("evicted");
   });
 
   test("do not hide that an OSD runs but is not up", async () => {

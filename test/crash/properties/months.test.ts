@@ -52,6 +52,13 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
       deed("finishedPodsAreDeleted", 15 * minute),
     ],
   },
+  "an update that begins while a mon leaves": {
+    hardware: { ...hardware, pullMs: 3 * minute },
+    deeds: [
+      { ...deed("changeNetwork", 0, 2 * minute), which: 28 },
+      { ...deed("update", 0, 20 * minute), which: 16 },
+    ],
+  },
   "a drain that evicts the Pod of a Job": {
     hardware: { ...hardware, pullMs: 3 * minute },
     deeds: [{ ...deed("update", 0, 2 * minute), which: 0 }, deed("maintenance")],

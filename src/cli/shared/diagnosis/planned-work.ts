@@ -3,6 +3,7 @@
 
 import { withDefaults } from "../../../api/ceph-cluster/defaults.ts";
 import { knowsAes256k, parseCephVersion } from "../../../ceph/ceph-version.ts";
+import { daemonIndex } from "../../../ceph/daemon-letters.ts";
 import { fenceTrouble, nodeTrouble } from "../../../daemons/diagnosis/node-trouble.ts";
 import { isPodInTheWay, lacksRoom } from "../../../daemons/diagnosis/pod-trouble.ts";
 import type { Trouble } from "../../../daemons/diagnosis/trouble.ts";
@@ -33,7 +34,7 @@ import {
   type Pod,
   type Stored,
 } from "../../../kube/index.ts";
-import type { OperatorState } from "../rules/operator.ts";
+import { isRook, type OperatorState } from "../rules/operator.ts";
 import { hasJustStarted } from "./observe/restarts.ts";
 import type { Observed } from "./observe.ts";
 import { patienceMs } from "./problem.ts";
@@ -123,13 +124,24 @@ export function awaitsPredecessor(seen: Observed, pod: Pod, trouble: Trouble | u
 }
 
 /** Whether the operator has taken this mon out of the monmap, upon which the mon exits. */
-export function isMonLeaving({ ceph, cluster }: Observed, deployment: Deployment): boolean {
+export function isMonLeaving(seen: Observed, deployment: Deployment): boolean {
+  const { ceph, cluster } = seen;
   if (appOf(deployment) !== apps.mon || ceph.type !== "answered") return false;
   const { quorum_names, monmap } = ceph.health.status;
   const { labels, annotations } = deployment.metadata;
   const id = labels?.["mon"] ?? "";
   if (quorum_names.length < monmap.num_mons || quorum_names.includes(id)) return false;
-  const reasons = cluster?.status?.conditions?.map(({ reason }) => reason) ?? [];
+  const conditions = cluster?.status?.conditions ?? [];
+  const reasons = conditions.map(({ reason }) => reason);
+  // an earlier step may give the reason, but a mon with a successor in the monmap cannot be joining
+  const isAtWork = conditions.some(
+    ({ type, status }) => type === "Progressing" && status === "True",
+  );
+  const hasSuccessor = quorum_names.some(
+    (name) =>
+      daemonIndex(name) > daemonIndex(id) && labelled(seen.deployments, "mon", name).length > 0,
+  );
+  if (isAtWork && hasSuccessor && !isRook(seen)) return true;
   // a successor that fails to start is not in the monmap either
   const isRequested = annotations?.[replaceMonAnnotation] === monConfirmation(id);
   return reasons.includes("RemovingMon") || (isRequested && reasons.includes("ReplacingMon"));

@@ -20,6 +20,8 @@ export interface Snapshot {
 
 const objectsIn = ({ sim }: Snapshot, id: string) => new Map(sim.store.objects.get(id)) as Objects;
 
+const isOfPressure = ({ key }: { readonly key: string }) => key.endsWith("-pressure");
+
 /**
  * The kubelets report their machines as they are now, and register those that the snapshot lacks.
  * The machine of a Node that was deleted since is gone.
@@ -36,7 +38,12 @@ function reportedNodes(snapshot: Snapshot, present: TestWorldState): Objects {
   }
   for (const [key, { object }] of objectsIn(present, "v1/nodes")) {
     const { spec } = (nodes.get(key)?.object ?? object) as Node;
-    nodes.set(key, { object: { ...object, spec } });
+    // Kubernetes makes the taints of pressure follow the conditions
+    const taints = [
+      ...(spec?.taints ?? []).filter((taint) => !isOfPressure(taint)),
+      ...((object as Node).spec?.taints ?? []).filter(isOfPressure),
+    ];
+    nodes.set(key, { object: { ...object, spec: { ...spec, taints } } });
   }
   return nodes;
 }

@@ -32,6 +32,11 @@ export function watchNeeds(life: Life): Watcher {
   let osds = new Map(life.ceph.osds);
   /** The pass that is under way when a shutdown begins cannot know of it. */
   let wasShutDown = false;
+  /** A lost mon leaves the monmap first if its successor needs its address. */
+  let wasMonLost = false;
+  const needsNewMon = () =>
+    hasLostMon(life, (id) => lasted.get(outOfQuorum(id)) ?? 0) ||
+    (wasMonLost && life.ceph.mons.length < 3);
   const watcher: Watcher = {
     enter: () => {
       watchFences(life.world.sim, life.world.clock, (violation) => broken.push(violation));
@@ -63,9 +68,10 @@ export function watchNeeds(life: Life): Watcher {
           kind === "Deployment" &&
           type === "added" &&
           !life.movesMons &&
-          object.metadata.labels?.["app"] === "rook-ceph-mon"
+          object.metadata.labels?.["app"] === "rook-ceph-mon" &&
+          !needsNewMon()
         )
-          broken.push(...judgeNewMon(life, (id) => lasted.get(outOfQuorum(id)) ?? 0));
+          broken.push("a mon was created, although none is lost");
       });
     },
     check: (ms) => {
@@ -99,6 +105,7 @@ export function watchNeeds(life: Life): Watcher {
         lasted.set(what, sofar);
         if (sofar > limitMs) broken.push(`${what}, for ${Math.round(sofar / 1000)} s`);
       }
+      wasMonLost = needsNewMon();
       if (broken.length > 0) throw new Error(broken[0]);
     },
   };
@@ -251,8 +258,8 @@ function absentMons(life: Life, lasted: ReadonlyMap<string, number>): Lasting[] 
  * A mon gets ten minutes beside a quorum, twenty after a drain, and stays once its node has its Pod
  * again.
  */
-function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
-  const isLost = monsOut(life).some(([id, node]) => {
+function hasLostMon(life: Life, outForMs: (id: string) => number): boolean {
+  return monsOut(life).some(([id, node]) => {
     const isDrained = !life
       .pods("mon")
       .some(
@@ -265,7 +272,6 @@ function judgeNewMon(life: Life, outForMs: (id: string) => number): string[] {
     const promisedMs = (mayBeDrain ? 20 : 10) * minute;
     return (isDrained || !isInService(node)) && outForMs(id) >= promisedMs - noticedAfterMs;
   });
-  return isLost ? [] : ["a mon was created, although none is lost"];
 }
 
 /** What keeps the cluster from being whole. The node that is leaving may be cordoned. */

@@ -187,9 +187,10 @@ const errands = {
   /** The active mgr ends, and new Pods of mgrs take long. */
   *mgrFails(life: Life, { forMs }: Deed): Errand {
     const pod = life.pods("mgr").find(({ metadata }) => metadata.uid === life.ceph.mgrs[0]?.pod);
+    if (pod === undefined) return;
     life.note("the active mgr ends");
     life.mgrsStartAt = life.now + Math.min(forMs, 15 * minute);
-    if (pod !== undefined) life.user.remove(Pod, pod);
+    life.user.remove(Pod, pod);
     yield 0;
   },
 };

@@ -67,7 +67,7 @@ export function deploymentTrouble(
 const followsWithinMs = 30_000;
 
 /** Whether a Pod has ended, and the Deployment has been available since. Evicted Pods stay long. */
-function hasRunAfter({ status }: Deployment, pod: Pod): boolean {
+export function hasRunAfter({ status }: Deployment, pod: Pod): boolean {
   if (!hasEnded(pod)) return false;
   const available = status?.conditions?.find(({ type }) => type === "Available");
   return (timeOf(available?.lastTransitionTime) ?? 0) - readySince(pod) > followsWithinMs;

@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { type Deed, livesThrough, type Run } from "./months.ts";
-import { quickHardware as hardware, hour, minute, second } from "./months-life.ts";
+import { day, quickHardware as hardware, hour, minute, second } from "./months-life.ts";
 import type { Site } from "./months-site.ts";
 
 const site: Site = { nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 };
@@ -68,6 +68,13 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [
       deed("finishedPodsAreDeleted", 2 * minute, minute),
       deed("nodeIsUnderPressure", 15 * minute),
+    ],
+  },
+  "new keys, a month after evictions": {
+    site: { ...site, osdsEach: 2, on: "claims" },
+    deeds: [
+      { ...deed("nodeIsUnderPressure", 15 * minute, 30 * day), which: 9 },
+      deed("rotateKeys"),
     ],
   },
   "a quota that appears in the middle of an update": {

@@ -4,7 +4,7 @@
 import { compareCephVersions, parseCephVersion } from "../../../../ceph/ceph-version.ts";
 import type { DaemonType } from "../../../../daemons/daemon-type.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
-import { daemonTrouble } from "../../../../daemons/diagnosis/daemon-trouble.ts";
+import { daemonTrouble, hasRunAfter } from "../../../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { adviceOf, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
@@ -120,7 +120,7 @@ export function daemonsAway(seen: Observed): Away[] {
     const { name: deploymentName, labels } = deployment.metadata;
     const id = labels?.["ceph_daemon_id"] ?? deploymentName;
     const unready = labelled(seen.pods, "ceph_daemon_id", id).filter(
-      (each) => appOf(each) === type.app && !isReady(each),
+      (each) => appOf(each) === type.app && !isReady(each) && !hasRunAfter(deployment, each),
     );
     const pod = tellingPod(seen, unready);
     const [node] = pod?.spec?.nodeName

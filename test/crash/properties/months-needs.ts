@@ -189,7 +189,10 @@ function blockedDrains(life: Life): Lasting[] {
     const haveNodes = life.user
       .list(Node)
       .every((node) => (node.metadata.name === name ? hasPower(node) : isInService(node)));
+    // the successor of a lost mon gets no Pod
+    const lacksThirdMon = ceph.mons.length < 3 && life.unkindness !== undefined;
     const isFree =
+      !lacksThirdMon &&
       haveCopies &&
       hasDomains &&
       haveMons &&

@@ -47,7 +47,7 @@ function* startCluster(life: Life): Errand {
 function copyFromVault({ user, world }: Life): Secret[] {
   return user.list(PersistentVolumeClaim, namespace).flatMap((claim) => {
     const { passphrase } = world.disks.volume(claim);
-    const metadata = { namespace, name: passphraseName(claim.metadata.name) };
+    const metadata = { namespace, name: passphraseName(claim.metadata.name ?? "") };
     if (passphrase === undefined || user.get(Secret, metadata) !== undefined) return [];
     const data = { "dmcrypt-key": passphrase };
     return user.create(Secret, { apiVersion: "v1", kind: "Secret", metadata, data });

@@ -90,7 +90,7 @@ function volumesOf(life: Life): Step {
   const newest = new Map(
     life.user
       .list(PersistentVolumeClaim, namespace)
-      .map(({ metadata, spec }) => [spec?.volumeName ?? "", metadata.name]),
+      .map(({ metadata, spec }) => [spec?.volumeName ?? "", metadata.name ?? ""]),
   );
   const restoredAt = life.now;
   return () => {

@@ -106,7 +106,7 @@ export function stageOf(life: Life): string {
     cluster.metadata.generation,
     life.mgrsStartAt,
     life.failedAt,
-    user.list(Job, namespace).map(({ metadata }) => metadata.uid),
+    user.list(Job, namespace).map(({ metadata, status }) => [metadata.uid, status?.succeeded]),
     ceph.quorum,
     ceph.pools.map(({ pool }) => pool),
     ceph.mgrs.map(({ name }) => name),

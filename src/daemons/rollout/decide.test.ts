@@ -158,3 +158,12 @@ test("a rollback reaches a crashing OSD that is out, although another one has fa
 
   expect({ cure, last }).toEqual({ cure: ["out"], last: [] });
 });
+
+test("a cure reaches a crashing OSD that is out, although another one waits for its node", () => {
+  const { cure, awaited } = decideRollout([
+    { ...dead, daemon: "away", isIncurable: true },
+    { ...unmissed, daemon: "out" },
+  ]);
+
+  expect({ cure, awaited }).toEqual({ cure: ["out"], awaited: ["away"] });
+});

@@ -46,6 +46,8 @@ export interface DaemonState {
    * this.
    */
   readonly trouble?: Trouble | undefined;
+  /** Its change cannot end that trouble. */
+  readonly isIncurable?: boolean;
   /** Daemons with the same key get the same change; one success proves it for all. */
   readonly changeKey?: string | undefined;
 }
@@ -140,7 +142,8 @@ const rules: readonly Rule[] = [
   {
     fate: "cure",
     because: "it does not run, and the change may fix it",
-    holds: (state) => differs(state) && isTroubled(state) && state.isAwaited,
+    holds: (state) =>
+      differs(state) && isTroubled(state) && state.isAwaited && state.isIncurable !== true,
   },
   {
     fate: "ask",

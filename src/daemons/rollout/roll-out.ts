@@ -186,7 +186,7 @@ async function takeTurn<Own>(
   const states = seen.map((state) => ({
     ...state,
     ...(blockers.get(state.daemon)?.type === "spec" && { isRejected: true }),
-    ...(incurable.has(state.daemon) && { trouble: undefined }),
+    ...(incurable.has(state.daemon) && { isIncurable: true }),
   }));
   const unfit = options.mayChange ? unfitOf(managed, blockers, options) : [];
   const decision = decideRollout(states, options);

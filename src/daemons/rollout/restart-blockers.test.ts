@@ -52,6 +52,7 @@ describe.each(["mon", "mgr", "osd"])(
         status: "False",
         message: expect.stringContaining(field),
       });
+      expect(await world.condition("Progressing")).toMatchObject({ status: "False" });
     });
   },
 );

@@ -54,7 +54,7 @@ function* migrateOsds(life: Life): Errand {
   }));
   const uuids = () => [...life.ceph.osds.values()].map(({ uuid }) => uuid);
   const former = uuids();
-  life.migratesOsds = true;
+  life.migrating = former;
   edit(life, {
     security: {
       ...security,
@@ -63,7 +63,7 @@ function* migrateOsds(life: Life): Errand {
     storage: { storageClassDeviceSets, migration: { confirmation: "yes-really-migrate-osds" } },
   });
   yield* untilWhole(life, () => !uuids().some((uuid) => former.includes(uuid)));
-  life.migratesOsds = false;
+  life.migrating = [];
 }
 
 function* rotateKeys(life: Life): Errand {

@@ -83,8 +83,8 @@ export class Life {
   leaving: string | undefined;
   /** Whether the change under way asks for new mons. */
   movesMons = false;
-  /** Whether the change under way asks for new OSDs on the claims of the present ones. */
-  migratesOsds = false;
+  /** The uuids of the OSDs that the change under way replaces by new ones on the same claims. */
+  migrating: readonly string[] = [];
   /** Whether the user has created a pool for volumes. */
   hasPool = false;
   /** How many nodes have joined since the beginning. */

@@ -80,7 +80,7 @@ export function watchNeeds(life: Life): Watcher {
         ({ id, uuid, hostname }) =>
           life.ceph.osds.get(id)?.uuid !== uuid &&
           !life.deadDisks.has(uuid) &&
-          !life.migratesOsds &&
+          !life.migrating.includes(uuid) &&
           hostname !== life.leaving,
       );
       osds = new Map(life.ceph.osds);

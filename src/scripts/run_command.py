@@ -32,6 +32,7 @@ def connect(asked: dict, limit: int) -> "rados.Rados":
     cluster = rados.Rados(name=asked["user"], clustername="ceph", conf={
         "mon_host": asked["monHost"], "key": asked["key"], "keyring": "", "admin_socket": "", "log_file": "", "log_to_stderr": "false", "err_to_stderr": "false",
         "client_mount_timeout": str(asked["timeoutSeconds"]), "rados_mon_op_timeout": str(limit), "rados_osd_op_timeout": str(limit),
+        **asked.get("options", {}),
     })
     cluster.connect()
     return cluster

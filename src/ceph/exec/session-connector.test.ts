@@ -172,6 +172,17 @@ describe("the exec transport", () => {
     expect(sessions.map(({ isClosed }) => isClosed)).toEqual([true, false]);
   });
 
+  test("calls one mon at a time after a timeout, because an absent mon hides that the others refuse the key", async () => {
+    const { sessions, clock, start } = setUp();
+    await start({ prefix: "status" }, { timeoutMs: 1000 });
+
+    await clock.advance(1000);
+    await start({ prefix: "status" });
+
+    expect(sessions[0]?.requests[0]).not.toHaveProperty("options");
+    expect(sessions[1]?.requests).toMatchObject([{ options: { mon_client_hunt_parallel: "1" } }]);
+  });
+
   test("closing ends the session and its commands, and the connector creates another connection", async () => {
     const { connector, ceph, sessions, start } = setUp();
     const { result } = await start({ prefix: "status" });

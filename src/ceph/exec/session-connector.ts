@@ -9,6 +9,7 @@ import type {
 import { CephError, isCephError } from "../ceph-error.ts";
 import { createConnectionCache } from "../connection-cache.ts";
 import { exchange, type HttpAnswer } from "../gateway/exchange.ts";
+import { oneMonAtATime } from "../librados/options.ts";
 import { defaultTimeoutMs, withinLimits } from "../limits.ts";
 import { runningMonPods } from "./mon-pods.ts";
 import { decodeScriptAnswer, scriptRequest } from "./script-call.ts";
@@ -24,7 +25,7 @@ export interface SessionConnectorOptions {
  * Connects to clusters through their mon Pods, for an operator that cannot reach the mons'
  * addresses, such as one on a laptop. All commands for a cluster share one `exec` session, whose
  * Python process sends the same requests to Ceph as the librados transport. After a command without
- * an answer, later ones use a new session in another Pod.
+ * an answer, later ones use a new session in another Pod, which calls one mon at a time.
  */
 export function createSessionConnector(options: SessionConnectorOptions): CephConnector {
   return createConnectionCache((identity) => connect(options, identity));
@@ -76,11 +77,12 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
         const { out } = await session.ask(command.prefix, request, givenUp);
         return JSON.parse(out) as HttpAnswer;
       });
+    const request = {
+      ...scriptRequest(identity, command, options),
+      ...(opened > 1 ? { options: oneMonAtATime } : {}),
+    };
     try {
-      return decodeScriptAnswer(
-        command,
-        await session.ask(command.prefix, scriptRequest(identity, command, options), givenUp),
-      );
+      return decodeScriptAnswer(command, await session.ask(command.prefix, request, givenUp));
     } catch (error) {
       if (isCephError(error) && error.unanswered) session.retire();
       throw error;

@@ -12,6 +12,15 @@ export const nativeTimeoutSeconds = 30;
  */
 export const connectTimeoutSeconds = 15;
 
+/**
+ * For an attempt after one that failed. librados calls three mons at once, and reports a refused
+ * key only when all of them have answered, so one absent mon turns the refusal into a timeout.
+ */
+export const oneMonAtATime: Readonly<Record<string, string>> = {
+  mon_client_hunt_parallel: "1",
+  mon_client_hunt_interval: "0.5",
+};
+
 /** Options that every connection requires: the address and the user. */
 export function requiredOptions(identity: CephIdentity): Record<string, string> {
   return { mon_host: identity.monHost, key: identity.key };

@@ -16,6 +16,7 @@ import { isMutation } from "../is-mutation.ts";
 import { createLane } from "../lane.ts";
 import { withinLimits } from "../limits.ts";
 import { needsOwnMgrSession, parseTarget } from "../target.ts";
+import { oneMonAtATime } from "./options.ts";
 import type { Rados } from "./rados.ts";
 import { RadosSession } from "./rados-session.ts";
 
@@ -49,6 +50,8 @@ export class RadosConnection implements Ceph {
   readonly #radosgwAdmins = createLane(2);
   readonly #retiring = new Set<Promise<void>>();
   #session: RadosSession | undefined;
+  /** Whether the last attempt to connect has failed. */
+  #hasFailed = false;
 
   constructor(input: {
     rados: () => Rados;
@@ -189,7 +192,8 @@ export class RadosConnection implements Ceph {
   #open(prefix: string): RadosSession {
     let session: RadosSession;
     try {
-      session = new RadosSession(this.#rados(), this.#identity);
+      const options = this.#hasFailed ? oneMonAtATime : {};
+      session = new RadosSession(this.#rados(), this.#identity, options);
     } catch (cause) {
       throw new CephError(
         "unreachable",
@@ -200,7 +204,11 @@ export class RadosConnection implements Ceph {
     }
     this.#session = session;
     session.connected.then(
-      (ret) => (ret < 0 ? this.#retire(session) : this.#onConnected()),
+      (ret) => {
+        this.#hasFailed = ret < 0;
+        if (this.#hasFailed) this.#retire(session);
+        else this.#onConnected();
+      },
       () => this.#retire(session),
     );
     return session;

@@ -320,6 +320,20 @@ describe("the librados transport", () => {
     },
   );
 
+  test("calls one mon at a time until it connects, because an absent mon hides that the others refuse the key", async () => {
+    const ceph = connector.connect(identity);
+
+    for (const ret of [-110, -13, 0, 0]) {
+      const asked = failure(ceph.command({ prefix: "status" }));
+      await rados.last.letIn(ret);
+      rados.last.commands[0]?.end({ ret: -110, out: "", outs: "" });
+      await asked;
+    }
+
+    const atOnce = rados.handles.map(({ options }) => options.get("mon_client_hunt_parallel"));
+    expect(atOnce).toEqual([undefined, "1", "1", undefined]);
+  });
+
   test("after mons did not answer librados in time, the next command reconnects", async () => {
     const ceph = connector.connect(identity);
     const first = failure(ceph.command({ prefix: "status" }));

@@ -3,6 +3,8 @@ import type { CephIdentity } from "../ceph.ts";
 import { guestOptions, requiredOptions } from "./options.ts";
 import type { Rados, RadosHandle, RadosTarget } from "./rados.ts";
 
+type Options = Readonly<Record<string, string>>;
+
 /**
  * One native connection, from creation to release.
  *
@@ -16,10 +18,10 @@ export class RadosSession {
   readonly #calls = new Set<Promise<unknown>>();
   #retired: Promise<void> | undefined;
 
-  /** Starts to connect. Throws if librados cannot create a handle. */
-  constructor(rados: Rados, identity: CephIdentity) {
+  /** Starts to connect, with further `options`. Throws if librados cannot create a handle. */
+  constructor(rados: Rados, identity: CephIdentity, options: Options = {}) {
     this.#handle = rados.create(identity.user);
-    this.connected = this.#track(this.#open(identity));
+    this.connected = this.#track(this.#open(identity, { ...guestOptions, ...options }));
   }
 
   /** Sends a command. Only while connected and not retired. */
@@ -42,8 +44,8 @@ export class RadosSession {
     return this.#retired;
   }
 
-  async #open(identity: CephIdentity): Promise<number> {
-    for (const [option, value] of Object.entries(guestOptions)) this.#handle.set(option, value);
+  async #open(identity: CephIdentity, options: Options): Promise<number> {
+    for (const [option, value] of Object.entries(options)) this.#handle.set(option, value);
     for (const [option, value] of Object.entries(requiredOptions(identity))) {
       const ret = this.#handle.set(option, value);
       if (ret < 0) return ret;

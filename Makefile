@@ -190,7 +190,7 @@ e2e-csi: image single ## runs the tests of test/e2e/csi, the quick start and mou
 	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
 	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
 
-chapters = operator witnesses reboot disk full backup rook ceph power life
+chapters = operator witnesses reboot disk full backup rook ceph power restore life
 chosen_chapters = $(or $(T),$(chapters))
 
 .PHONY: e2e-database

@@ -58,11 +58,15 @@ function printPauses({ title, writes }: Episode): void {
   }
 }
 
-/** Takes the steps, waits until the status reports no fault and no work, and prints the pauses. */
+/**
+ * Takes the steps, waits until the status reports no fault and no work, and prints the pauses.
+ * Steps that stop Kubernetes need `watchesStatus: false`, because the command fails meanwhile.
+ */
 export async function observe(
   reader: Reader,
   title: string,
   steps: () => Promise<void>,
+  { watchesStatus = true } = {},
 ): Promise<Episode> {
   await whenAllWrite();
   const began = Date.now();
@@ -73,7 +77,7 @@ export async function observe(
     await whenAllWrite();
   };
   const [statuses] = await Promise.all([
-    watchStatus(reader, title, watch.signal),
+    watchesStatus ? watchStatus(reader, title, watch.signal) : [],
     work().finally(() => watch.abort()),
   ]);
   const episode = { title, statuses, writes: await acknowledged(began) };

@@ -11,6 +11,7 @@ import { noticeLosses } from "./chapters/notice-losses.ts";
 import { rebootNodes } from "./chapters/reboot-nodes.ts";
 import { replaceDisk } from "./chapters/replace-disk.ts";
 import { restoreBackup } from "./chapters/restore-backup.ts";
+import { goBackInTime } from "./chapters/restore-etcd.ts";
 import { runFull } from "./chapters/run-full.ts";
 import { startWithCeph18, updateCeph } from "./chapters/update-ceph.ts";
 import { startWithRelease, updateOperator } from "./chapters/update-operator.ts";
@@ -60,6 +61,11 @@ describe("on a cluster with Ceph 18", () => {
 describe("on a cluster with fencing", () => {
   useCluster(startWithFencing);
   test("power: the node of the database, a mon and an OSD dies", () => losePower(reader));
+});
+
+describe("on a cluster with a snapshot of etcd", () => {
+  useCluster(startWithJackdaw);
+  test("restore: Kubernetes goes back in time", () => goBackInTime(reader), 3_600_000);
 });
 
 describe("on a cluster of one node", () => {

@@ -132,6 +132,16 @@ export const testCluster = {
     );
   },
 
+  /** Takes a snapshot of etcd, in the place of the last one. */
+  async saveEtcd(): Promise<void> {
+    await run(script, ["save-etcd"]);
+  },
+
+  /** Goes back to that snapshot, and restarts all of Kubernetes. The containers go on. */
+  async restoreEtcd(): Promise<void> {
+    await run(script, ["restore-etcd"], { seconds: 300 });
+  },
+
   /** Pulls a node's network cable, or puts it back. */
   async setLink(node: number, link: "down" | "up"): Promise<void> {
     await run("ip", ["-n", "tc-control", "link", "set", `tcp${node}`, link]);

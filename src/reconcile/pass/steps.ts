@@ -109,14 +109,17 @@ export function createCephStepRunner<
       return needsCeph ? wait : outcome;
     },
   });
-  const inWorld = async <T>(step: (world: W) => Promise<Answer<T, R, Own>>) => {
-    if (areMany(world.deployments)) await letOthersRun();
+  const inWorld = <T>(step: (world: W) => Promise<Answer<T, R, Own>>) =>
+    needsCeph && seen.ceph === undefined ? notYet : step(seen);
+  const afterOthers = async <T>(step: (world: W) => Promise<Answer<T, R, Own>>) => {
+    await letOthersRun();
     act.signal.throwIfAborted();
-    return needsCeph && seen.ceph === undefined ? notYet : step(seen);
+    return inWorld(step);
   };
+  const take = areMany(world.deployments) ? afterOthers : inWorld;
   return {
     ...runner,
-    run: (name, step, options) => runner.run(name, () => inWorld(step), options),
+    run: (name, step, options) => runner.run(name, () => take(step), options),
     seen: () => seen,
     hasFailed: () => hasFailed,
   };

@@ -173,14 +173,19 @@ describe("the exec transport", () => {
   });
 
   test("calls one mon at a time after a timeout, because an absent mon hides that the others refuse the key", async () => {
-    const { sessions, clock, start } = setUp();
+    const { sessions, clock, start, reply } = setUp();
     await start({ prefix: "status" }, { timeoutMs: 1000 });
 
     await clock.advance(1000);
-    await start({ prefix: "status" });
+    const { result } = await start({ prefix: "status" });
 
     expect(sessions[0]?.requests[0]).not.toHaveProperty("options");
     expect(sessions[1]?.requests).toMatchObject([{ options: { mon_client_hunt_parallel: "1" } }]);
+
+    reply(1, 1, { out: "2" });
+    await result;
+    await start({ prefix: "status" });
+    expect(sessions[1]?.requests[1]).not.toHaveProperty("options");
   });
 
   test("closing ends the session and its commands, and the connector creates another connection", async () => {

@@ -25,7 +25,8 @@ export interface SessionConnectorOptions {
  * Connects to clusters through their mon Pods, for an operator that cannot reach the mons'
  * addresses, such as one on a laptop. All commands for a cluster share one `exec` session, whose
  * Python process sends the same requests to Ceph as the librados transport. After a command without
- * an answer, later ones use a new session in another Pod, which calls one mon at a time.
+ * an answer, later ones use a new session in another Pod, which calls one mon at a time until
+ * a command succeeds.
  */
 export function createSessionConnector(options: SessionConnectorOptions): CephConnector {
   return createConnectionCache((identity) => connect(options, identity));
@@ -37,6 +38,8 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
   let current: ScriptSession | undefined;
   /** The number of sessions so far: each one uses the next Pod. */
   let opened = 0;
+  /** Whether no command has succeeded since one stayed without an answer. */
+  let hasFailed = false;
 
   const usable = () => (current?.isRetired() === false ? current : undefined);
   const openAnother = async (prefix: string, givenUp: AbortSignal): Promise<ScriptSession> => {
@@ -79,12 +82,20 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
       });
     const request = {
       ...scriptRequest(identity, command, options),
-      ...(opened > 1 ? { options: oneMonAtATime } : {}),
+      ...(hasFailed ? { options: oneMonAtATime } : {}),
     };
     try {
-      return decodeScriptAnswer(command, await session.ask(command.prefix, request, givenUp));
+      const answer = decodeScriptAnswer(
+        command,
+        await session.ask(command.prefix, request, givenUp),
+      );
+      hasFailed = false;
+      return answer;
     } catch (error) {
-      if (isCephError(error) && error.unanswered) session.retire();
+      if (isCephError(error) && error.unanswered) {
+        hasFailed = true;
+        session.retire();
+      }
       throw error;
     }
   };

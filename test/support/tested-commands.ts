@@ -156,6 +156,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/sites/stretch-clusters.md": {
     "Create one": "test/e2e/long/stretch.test.ts",
   },
+  "docs/recover/restored-etcd.md": {
+    "After a restore of etcd": "test/e2e/database/chapters/restore-etcd.ts",
+    "Encrypted OSDs": "test/e2e/kernel/restored-passphrase.test.ts",
+  },
   "docs/recover/prevent-a-deletion.md": {
     "Prevent a deletion": "test/e2e/long/protection.test.ts",
   },

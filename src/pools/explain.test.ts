@@ -109,6 +109,7 @@ describe("an obstacle", () => {
       state: "blocked",
       reason,
       message,
+      pool: "a",
       recheckAfterMs,
     });
   });

@@ -77,7 +77,8 @@ export function watchNeeds(life: Life): Watcher {
     check: (ms) => {
       wasShutDown = life.isShutDown;
       const purged = [...osds.values()].filter(
-        ({ id, uuid, hostname }) =>
+        ({ id, uuid, hostname, isDestroyed }) =>
+          isDestroyed !== true &&
           life.ceph.osds.get(id)?.uuid !== uuid &&
           !life.deadDisks.has(uuid) &&
           !life.migrating.includes(uuid) &&

@@ -34,6 +34,14 @@ const withoutApiClients = {
   },
 };
 
+/** The namespace `z` keeps zod's messages in all languages in the bundle. The English ones have an import of their own. */
+const withoutTranslations = {
+  name: "without-translations",
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: "export {};" }));
+  },
+};
+
 /** V8 keeps the text of each module: with two bytes for each character if one is not ASCII. esbuild escapes none in comments and patterns. */
 const inAscii = (code) => code.replaceAll(/[^\0-\x7f]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
@@ -87,11 +95,14 @@ function commitOfSources() {
 const command = {
   define: { JACKDAW_COMMIT: JSON.stringify(commitOfSources()) },
   entryPoints: { main: "src/bin.ts" },
+  // the text stays in the operator's memory; the names stay for stack traces, and Node prints the whole line of an uncaught error
   minifySyntax: true,
+  minifyWhitespace: true,
+  lineLimit: 200,
   loader: { ".py": "text", ".sh": "text", ".txt": "text" },
   // a native module, which only the in-cluster Ceph transport loads
   external: ["koffi"],
-  plugins: [httpWithoutUndici, withoutApiClients],
+  plugins: [httpWithoutUndici, withoutApiClients, withoutTranslations],
 };
 
 /** Puts the bundle into a copy of the running Node, as its manual describes under "Single executable applications". */

@@ -245,7 +245,7 @@ chaos: ## runs real faults on the real test cluster, during a roll-out and under
 ##@ Measurements
 
 .PHONY: bench
-bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY=bring-up, RUNS=5, OPTIONS=own or fast-failover
+bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY="rest drain", RUNS=5, OPTIONS=own or fast-failover
 	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/operators.ts
 
 .PHONY: bench-memory

@@ -119,11 +119,10 @@ export async function restart(): Promise<Figures> {
 
 /**
  * What the operator uses in a minute in which nothing happens. V8 gives memory back only after
- * about 100 s without work, so that minute begins after two others.
+ * about 100 s without work, so this must follow the two minutes of `undisturbedWrites`.
  */
 export async function atRest(): Promise<Figures> {
   const usage = await usageOf(await operator.pod());
-  await rest(120_000);
   const from = Date.now();
   const before = usage.cpuSeconds();
   const [, peak] = await withPeak(usage, () => rest(60_000));

@@ -34,11 +34,11 @@ const jackdaw: OtherOperator = {
   ),
 };
 
-/** What follows the bring-up, for each value of ONLY. */
+/** What follows the bring-up, for each word of ONLY. */
 const scenes = new Map<string, readonly (() => Promise<Figures>)[]>([
-  ["", [restart, addServices, atRest, undisturbedWrites, () => pauses(disturbances), atTheEnd]],
+  ["", [restart, addServices, undisturbedWrites, atRest, () => pauses(disturbances), atTheEnd]],
   ["bring-up", []],
-  ["rest", [restart, addServices, atRest]],
+  ["rest", [restart, addServices, undisturbedWrites, atRest]],
   ["writes", [addServices, undisturbedWrites]],
   ["roll-out", [addServices, () => pauses({ update })]],
   ["drain", [addServices, () => pauses({ drain })]],
@@ -81,12 +81,12 @@ async function install(contender: OtherOperator): Promise<void> {
   await operator.scale(1);
 }
 
-const only = process.env["ONLY"] ?? "";
-const chosen =
-  scenes.get(only) ??
-  refuse(
-    `ONLY is "${only}"; leave it out, or give one of ${[...scenes.keys()].slice(1).join(", ")}`,
-  );
+const only = process.env["ONLY"]?.match(/\S+/g) ?? [""];
+const known = [...scenes.keys()].slice(1).join(", ");
+const mistake = only.find((word) => !scenes.has(word));
+if (mistake !== undefined) refuse(`ONLY has "${mistake}"; leave it out, or give some of ${known}`);
+// several words share one cluster, on which the quiet scenes come first
+const chosen = new Set([...scenes].flatMap(([word, each]) => (only.includes(word) ? each : [])));
 const options = process.env["OPTIONS"] ?? "";
 const configure =
   configurations.get(options) ??

@@ -126,6 +126,27 @@ describe("runWorkload", () => {
     expect(failures.get("wipeStatus:1")).toEqual(["service ends otherwise: + [1]: Hello"]);
   });
 
+  test("a pass may survive an unanswered question, and ask for another pass", async () => {
+    const operator: Scenario<Post>["operator"] = ({ clock, query }) =>
+      defineOperator("notes", (manager) => {
+        const reconcile = async (request: ObjectKey) => {
+          const found = await manager.kube.get(Note, request);
+          if (found === undefined) return {};
+          const ageMs = clock.now() - Date.parse(found.metadata.creationTimestamp ?? "");
+          if (ageMs < 10_000) return { requeueAfterMs: 10_000 };
+          const answer = await query("open", () => true).catch(() => false);
+          if (!answer) return { requeueAfterMs: 2000 };
+          await write(manager.kube, found, found.spec.text);
+          return {};
+        };
+        manager.controller(Note).owns(ConfigMap).reconcileRequests({ reconcile });
+      });
+
+    const scenario = { ...scenarioOf(() => copy), operator };
+
+    expect(await runWorkload(scenario, create, "read:timeOut:1")).toMatchObject({ failures: [] });
+  });
+
   test("a generated name fails where a second object is created", async () => {
     const failures = await failed(() => async (_found, { kube }) => {
       if ((await kube.list(ConfigMap)).length > 0) return;
@@ -398,7 +419,7 @@ describe("a user who acts while the operator is down", () => {
           await command("set", () => service.splice(0, 1, ...wanted));
         return {};
       };
-      manager.controller(Note).reconcileRequests({ reconcile });
+      manager.controller(Note).owns(ConfigMap).reconcileRequests({ reconcile });
     });
   const remove: Workload<Post> = {
     name: "delete",

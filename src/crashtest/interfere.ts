@@ -28,8 +28,8 @@ export interface FaultInterference<Command> extends Interference<Command> {
   /** From here on no fault comes. */
   end(): void;
   /**
-   * The number of delivered changes, and of requests that found no API server and will be sent
-   * again.
+   * The number of delivered changes, and of requests that will be sent again: those that found no
+   * API server, and the one that met the fault. A pass can survive that, and ask for another.
    */
   stirs(): number;
 }
@@ -48,6 +48,7 @@ export function createInterference<Command>(
   let stirs = 0;
   const come = <T>(how: T): T => {
     hasCome = true;
+    stirs += 1;
     return how;
   };
   /** Lets the operator make a few more writes, and then restarts it with the present view. */

@@ -7,6 +7,7 @@ import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
+import { CephError } from "../../../ceph/ceph-error.ts";
 import { createPool, setPool, setPoolQuota } from "../../../ceph/commands/pool.ts";
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { type Kind, Pod, PodDisruptionBudget } from "../../../kube/index.ts";
@@ -229,6 +230,17 @@ describe("a closed budget", () => {
     await world.clock.advance(3000);
     await world.reconcile(request);
     expect(await allowed(world)).toBe(1);
+  });
+
+  test("stays closed while the mgr does not answer, and asks again soon", async () => {
+    const world = await closed();
+    world.ceph.surround(({ prefix }, run) => {
+      if (prefix === "pg stat") throw new CephError("timedOut", prefix, "no answer");
+      return run();
+    });
+
+    expect(await world.reconcile(request)).toMatchObject({ requeueAfterMs: 2000 });
+    expect(await allowed(world)).toBe(0);
   });
 
   test("opens while pools change only in other ways, as with each snapshot", async () => {

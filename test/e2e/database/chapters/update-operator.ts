@@ -6,15 +6,17 @@ import { expect } from "@jest/globals";
 import type { Pod } from "../../../../src/kube/index.ts";
 import { withCheckout } from "../../../releases/check-out.ts";
 import { apiRequests } from "../../support/audit.ts";
-import { eventually } from "../../support/eventually.ts";
+import { clusterName, readCephCluster, waitForReady } from "../../support/ceph-cluster.ts";
+import { rest } from "../../support/eventually.ts";
+import { kubectl } from "../../support/kubectl.ts";
+import { namespace } from "../../support/operator.ts";
 import { commandsOf, filledIn, type Reader } from "../../support/reader.ts";
 import { run } from "../../support/run.ts";
 import { type Episode, expectNothingLost, expectUneventful, observe } from "../chapter.ts";
 import { daemonPods, installJackdaw, ownImage, startNodes, startWitnesses } from "../cluster.ts";
-import { patiently } from "../status.ts";
 
-/** 0.2.0. Its OSDs have the same Pods as today's, and its other daemons do not. */
-const release = "e7e7b783";
+/** 0.3.0. Its daemons have the same Pods as today's. */
+const release = "0ff0454b";
 
 /** Builds the release's image, and gives its tar. The reader gets its manifests in a subfolder. */
 function buildRelease(reader: Reader): Promise<string> {
@@ -36,11 +38,8 @@ export async function startWithRelease(reader: Reader): Promise<void> {
   await startWitnesses(reader, disks);
 }
 
-const nameOf = ({ metadata }: Pod) => metadata.name ?? "";
-const isOsd = ({ metadata }: Pod) => metadata.labels?.["ceph_daemon_type"] === "osd";
-const restartsOf = ({ status }: Pod) => status?.containerStatuses?.[0]?.restartCount;
-const osdsAmong = (pods: readonly Pod[]) =>
-  pods.filter(isOsd).map((pod) => [nameOf(pod), restartsOf(pod)]);
+const withRestarts = (pods: readonly Pod[]) =>
+  pods.map(({ metadata, status }) => [metadata.name, status?.containerStatuses?.[0]?.restartCount]);
 
 /** The names of all Pods of daemons that have got a node since then, also of those that are gone. */
 async function daemonsScheduledSince(from: number): Promise<string[]> {
@@ -50,25 +49,30 @@ async function daemonsScheduledSince(from: number): Promise<string[]> {
     .filter((name) => /^rook-ceph-(mon|mgr|osd-\d+|mds|rgw)-/.test(name));
 }
 
-/** Runs the commands, and expects that no OSD restarts, and each other daemon exactly once. */
+/** Waits for a whole pass of the operator that runs now: it must follow a harmless edit. */
+async function whenOperatorHasPassed(): Promise<void> {
+  await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-operator"]);
+  const minutes = (await readCephCluster()).spec.waitTimeoutForHealthyOSDInMinutes ?? 10;
+  const edit = JSON.stringify({ spec: { waitTimeoutForHealthyOSDInMinutes: minutes + 1 } });
+  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", edit]);
+  await waitForReady();
+}
+
+/** Runs the commands, and expects that no daemon restarts. */
 async function changeOperator(reader: Reader, title: string, commands: string): Promise<Episode> {
   const began = Date.now();
   const before = await daemonPods();
-  expect(osdsAmong(before)).toHaveLength(3);
-  const leaving = before.filter((pod) => !isOsd(pod)).map(nameOf);
-  const haveLeft = async () =>
-    expect((await daemonPods()).map(nameOf).filter((name) => leaving.includes(name))).toEqual([]);
+  expect(before).not.toEqual([]);
 
   const episode = await observe(reader, title, async () => {
     await reader.do(commands);
-    await eventually("all daemons but the OSDs have restarted", haveLeft, patiently);
+    await whenOperatorHasPassed();
+    // the other kinds restart their daemons after the cluster's, and the status must be read anew
+    await rest(45_000);
   });
 
-  const after = await daemonPods();
-  const successors = after.filter((pod) => !isOsd(pod));
-  expect(osdsAmong(after)).toEqual(osdsAmong(before));
-  expect((await daemonsScheduledSince(began)).sort()).toEqual(successors.map(nameOf).sort());
-  expect(successors.map(restartsOf)).toEqual(leaving.map(() => 0));
+  expect(withRestarts(await daemonPods())).toEqual(withRestarts(before));
+  expect(await daemonsScheduledSince(began)).toEqual([]);
   return episode;
 }
 

@@ -20,6 +20,7 @@ import {
 } from "../support/two-sites.ts";
 
 const page = "docs/sites/fail-over.md";
+const claims = ["postgres", "uploads"];
 const slowly = { seconds: 300, everyMs: 3000 };
 const report = (line: string) => process.stdout.write(`${new Date().toISOString()} ${line}\n`);
 const seconds = (ms: number) => `${Math.round(ms / 1000)} s`;
@@ -35,35 +36,49 @@ let lostInFailover: Write[];
 
 const inShell = (commands: string) => reader.do(filledIn(definitions + commands, inOneKubernetes));
 
+const withImageOf = (pvc: string, commands: string) =>
+  inShell(`pvc=${pvc}; find_image\n${commands}`);
+const inDatabase = ({ name }: Site, commands: string) =>
+  execInPod(name, "postgres-0", ["sh", "-ec", commands], slowly);
+
 /** Runs the blocks of these sections, and compares what they print with the page. */
 async function follow(...sections: string[]): Promise<void> {
   for (const section of sections) {
     report(section);
     const blocks = commandBlocks(page).filter((block) => block.section === section);
     expect(blocks).not.toEqual([]);
-    for (const { commands, printed = "" } of blocks) {
-      const output = await inShell(commands);
+    const output = await inShell(blocks.map(({ commands }) => commands).join(""));
+    for (const { printed = "" } of blocks)
       for (const part of printed.split(/…|\n/)) expect(output).toContain(part);
-    }
   }
 }
 
-/** Applies the application's manifests, which have the same PVC in both sites. */
-async function deploy({ name, guest }: Site, replicas: number): Promise<void> {
-  const metadata = { namespace: name, name: "postgres" };
-  const claim = {
-    storageClassName: "rook-ceph-mirrored",
-    accessModes: ["ReadWriteOnce"],
-    resources: { requests: { storage: "1Gi" } },
-  };
+/** Applies the application's manifests, which have the same PVCs in both sites. */
+async function deploy({ name: namespace, guest }: Site, replicas: number): Promise<void> {
+  const metadata = { namespace, name: "postgres" };
+  const claim = (name: string) => ({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { namespace, name },
+    spec: {
+      storageClassName: "rook-ceph-mirrored",
+      accessModes: ["ReadWriteOnce"],
+      resources: { requests: { storage: "1Gi" } },
+    },
+  });
   const service = { selector: { app: "postgres" }, ports: [{ port: 5432 }] };
+  const volumes = claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const containers = postgres?.template.spec?.containers.map((container) => ({
+    ...container,
+    volumeMounts: [...(container.volumeMounts ?? []), { name: "uploads", mountPath: "/uploads" }],
+  }));
   const template = {
     ...postgres?.template,
-    spec: { ...postgres?.template.spec, ...guest.scheduling },
+    spec: { ...postgres?.template.spec, ...guest.scheduling, volumes, containers },
   };
   await applyObjects(
-    { apiVersion: "v1", kind: "Namespace", metadata: { name } },
-    { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: claim },
+    { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+    ...claims.map(claim),
     { apiVersion: "v1", kind: "Service", metadata, spec: service },
     {
       apiVersion: "apps/v1",
@@ -72,6 +87,22 @@ async function deploy({ name, guest }: Site, replicas: number): Promise<void> {
       spec: { ...postgres, replicas, template },
     },
   );
+}
+
+/** Adds the name of the site to a file on the second PVC. */
+const upload = (site: Site) =>
+  inDatabase(site, `echo ${site.name} >>/uploads/sites; sync /uploads/sites`);
+
+/** Takes a snapshot of a PVC in site-a, and waits until site-b has it. Gives the time before. */
+async function copyNow(pvc: string): Promise<number> {
+  const askedAt = Date.now();
+  await withImageOf(pvc, 'rbd_a mirror image snapshot "$image"');
+  const hasArrived = async () => {
+    const [copied] = /\d+/.exec(await withImageOf(pvc, "wait_for_copy rbd_b")) ?? [];
+    expect(Number(copied)).toBeGreaterThanOrEqual(Math.floor(askedAt / 1000));
+  };
+  await eventually(`site-b has the new snapshot of ${pvc}`, hasArrived, slowly);
+  return askedAt;
 }
 
 /** Points the database's name in the DNS to a site, and waits for a commit. */
@@ -129,6 +160,13 @@ function whenPoolWarns(warns: boolean): Promise<string> {
 const mirroringProblems = async () =>
   (await readStatus(reader)).problems.filter(({ code }) => code === "MirroringUnwell");
 
+/** Ceph calls an image unknown until both daemons have reported it, which they do every 30 s. */
+async function whenNothingWarns(): Promise<void> {
+  const isQuiet = async () => expect(await mirroringProblems()).toEqual([]);
+  await eventually("the status has no warning", isQuiet, slowly);
+  await whenPoolWarns(false);
+}
+
 beforeAll(async () => {
   reader = await Reader.create();
   await startTwoSites(reader);
@@ -149,35 +187,40 @@ afterAll(async () => {
   await testCluster.down();
 });
 
-test("the PVC of a running database is mirrored, and nothing warns", async () => {
+test("the PVCs of a running database are mirrored, and nothing warns", async () => {
   await follow("Create the StorageClass");
   await deploy(siteA, 1);
   await sendClientTo(siteA);
+  await upload(siteA);
 
-  await follow("Mirror the PVC");
+  await follow("Mirror the PVCs");
   await deploy(siteB, 0);
   definitions = commandsOf(page, "Set up your shell").join("");
-  await follow("Check the copy");
+  await follow("Check the copies");
 
-  await whenPoolWarns(false);
-  expect(await mirroringProblems()).toEqual([]);
+  await whenNothingWarns();
 });
 
-test("the pool and `jackdaw status` warn once the first site has lost its power", async () => {
-  const [first] = await acknowledged();
-  // Ceph takes a snapshot at each full minute. long/mirroring-alone cuts a transfer off.
-  const isBetweenTransfers = async () => {
-    snapshotAt = Number(/\d+/.exec(await inShell("wait_for_copy rbd_b"))) * 1000;
-    const minute = Math.floor(Date.now() / 60_000) * 60_000;
-    expect(snapshotAt).toBeGreaterThanOrEqual(minute);
-    expect(snapshotAt).toBeGreaterThan(Number(first?.ended) + 15_000);
-    expect(Date.now() - minute).toBeLessThan(55_000);
-  };
-  await eventually("this minute's snapshot is copied", isBetweenTransfers, slowly);
+test("the pool and `jackdaw status` warn once the first site has lost its power in a transfer", async () => {
+  // from here on, the test chooses the moments of the snapshots
+  for (const pvc of claims)
+    await withImageOf(pvc, 'rbd_a mirror snapshot schedule add --image "$image" 1d');
+  // the snapshot before the last must lack writes, so that a return to it cannot go unnoticed
+  await copyNow("postgres");
+  await copyNow("uploads");
+  await sendClientTo(siteA);
+  snapshotAt = await copyNow("postgres");
+  await inDatabase(siteA, "yes | head -c 160M >/data/in-transfer; sync /data/in-transfer");
+  await testCluster.setRate(siteA.node, "32mbit");
+  await withImageOf(
+    "postgres",
+    `rbd_a mirror image snapshot "$image"
+    until rbd_b snap ls --all "$image" | grep '[1-9][0-9]*% copied'; do sleep 1; done`,
+  );
 
   await setPower(siteA, "off");
   const lostAt = Date.now();
-  report(`site-a is off, ${seconds(lostAt - snapshotAt)} after its last snapshot`);
+  report(`site-a is off, ${seconds(lostAt - snapshotAt)} after its last complete transfer began`);
 
   const message = await whenPoolWarns(true);
   report(`after ${seconds(Date.now() - lostAt)}, the pool says: ${message}`);
@@ -187,15 +230,19 @@ test("the pool and `jackdaw status` warn once the first site has lost its power"
   expect(JSON.stringify(problems)).toContain("check that the other cluster runs");
 });
 
-test("the database starts in the second site, with all writes before the last snapshot", async () => {
+test("the database does not start while a copy is not taken over", async () => {
+  const start = commandsOf(page, "Start the application").join("");
+
+  await expect(inShell(start)).rejects.toThrow(/: postgres: FAILED\nuploads: FAILED$/);
+
+  const { spec } = await getObject<StatefulSet>(siteB.name, "statefulset", "postgres");
+  expect(spec?.replicas).toBe(0);
+});
+
+test("the database starts on a saved image, with all writes before the last copied snapshot", async () => {
   const decidedAt = Date.now();
 
-  await follow(
-    "Stop the mirror daemon",
-    "Save a copy whose transfer was cut off",
-    "Promote the copy",
-    "Start the application",
-  );
+  await follow("Stop the mirror daemon", "Take over the copies", "Start the application");
   await sendClientTo(siteB);
 
   const { began, ended } = await slowestWrite(decidedAt);
@@ -208,12 +255,16 @@ test("the database starts in the second site, with all writes before the last sn
   const mayBeLost = before.filter((write) => write.ended >= snapshotAt);
   expect(mayBeLost.length).toBeLessThan(before.length);
   expect(mayBeLost).toEqual(expect.arrayContaining(lostInFailover));
+  expect(await inDatabase(siteB, "ls /data")).not.toContain("in-transfer");
+  expect(await inDatabase(siteB, "cat /uploads/sites")).toBe("site-a\n");
 });
 
 test("the first site returns, and the move back loses nothing", async () => {
+  await upload(siteB);
   await follow("Stop the old application");
   await setPower(siteA, "on");
-  await follow("Replace the old image");
+  await testCluster.setRate(siteA.node, undefined);
+  await follow("Replace the old images");
   const movedAt = Date.now();
 
   await follow("Move back");
@@ -222,11 +273,13 @@ test("the first site returns, and the move back loses nothing", async () => {
   const { began, ended } = await slowestWrite(movedAt);
   report(`pause: ${seconds(ended - began)}`);
   expect(await checkDatabase(siteA)).toEqual(lostInFailover);
+  expect(await inDatabase(siteA, "cat /uploads/sites")).toBe("site-a\nsite-b\n");
 });
 
-test("the second site follows again, and the warning ends", async () => {
-  await follow("Check the copy");
+test("the second site follows again without the older images, and the warning ends", async () => {
+  for (const rbd of ["rbd_a", "rbd_b"])
+    await inShell(`${rbd} rm --no-progress "mirrored/$(${rbd} ls mirrored | grep older)"`);
+  await follow("Check the copies");
 
-  await whenPoolWarns(false);
-  expect(await mirroringProblems()).toEqual([]);
+  await whenNothingWarns();
 });

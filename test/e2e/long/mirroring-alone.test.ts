@@ -22,7 +22,7 @@ import { keyOf } from "../../support/store-objects.ts";
 import { createTestWorld } from "../../support/test-world.ts";
 import { type CephAlone, secondCluster, startCephAlone } from "../support/ceph-alone.ts";
 import { eventually } from "../support/eventually.ts";
-import { commandsOf } from "../support/reader.ts";
+import { commandsOf, filledIn, type Placeholders } from "../support/reader.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
 /** A pool in the mode pool with one mirrored image, and a peer that only copies from here. */
@@ -242,8 +242,8 @@ ceph osd pool create images 1 --autoscale-mode=off; rbd pool init images; rbd mi
 b rbd mirror pool peer bootstrap create images | rbd mirror pool peer bootstrap import images -
 b rbd create images/disk --size 16 --object-size 4K --image-feature layering,exclusive-lock,object-map,fast-diff
 b rbd bench --io-type write --io-total 256K images/disk
-b rbd create images/forgotten --size 4
-for name in disk forgotten; do b rbd mirror image enable images/$name snapshot; done
+for name in idle forgotten; do b rbd create images/$name --size 4; done
+for name in disk idle forgotten; do b rbd mirror image enable images/$name snapshot; done
 ${startDaemon}`;
 
 describe("a site that is lost during a transfer", () => {
@@ -264,15 +264,29 @@ describe("a site that is lost during a transfer", () => {
     return eventually("the images have these states", check, slowly);
   };
 
-  /** Runs a section without its lines for Kubernetes. The page's site-b is the first cluster. */
-  function follow(section: string): Promise<string> {
-    const commands = commandsOf(page, section)
-      .join("")
-      .replaceAll(/^kubectl .*/gm, "");
-    return shell(
-      `image=images/disk; rbd_b() { rbd "$@"; }\n${commands.replaceAll("mirrored", "images")}`,
-    );
+  /** Each PVC has the image of its name. The page's site-b is the first cluster. */
+  const withoutKubernetes = (pvcs: string) => `
+    rbd_a() { rbd --cluster b "$@"; }
+    rbd_b() { rbd "$@"; }
+    kubectl() {
+      case $* in
+        *'get pvc -o'*) echo ${pvcs} ;;
+        *'get pvc'*) echo volume ;;
+        *go-template*) echo "images/$pvc" ;;
+        *'get pv'*) echo '"disk" "idle"' ;;
+        *scale*) echo scaled ;;
+      esac
+    }`;
+
+  /** Runs a section for these PVCs, and gives what it prints, also if it fails. */
+  function follow(section: string, pvcs = "", changes: Placeholders = {}): Promise<string> {
+    const shellOfPage = [...commandsOf(page, "Set up your shell"), withoutKubernetes(pvcs)];
+    const commands = [...shellOfPage, ...commandsOf(page, section), "true"].join("\n");
+    return alone.exec("bash", "-c", filledIn(commands, { mirrored: "images", ...changes }));
   }
+
+  /** The copy may take longer than a command is allowed to. */
+  const withoutWait = { "&& for_each_pvc wait_for_copy rbd_a": "" };
 
   async function expectWarning(words: string): Promise<void> {
     expect(await reportsWith(alone.ceph)).toMatchObject({
@@ -283,7 +297,7 @@ describe("a site that is lost during a transfer", () => {
 
   test("causes a warning in the other site, long before the copy is late", async () => {
     copiedSum = await sumOf("--cluster b images/disk");
-    await whenStatesAre({ replaying: 2 });
+    await whenStatesAre({ replaying: 3 });
     await shell("until rbd snap ls --all images/disk | grep '[0-9] copied'; do sleep 2; done");
 
     await shell(`rbd --cluster b bench --io-type write --io-size 64K --io-total 16M images/disk
@@ -291,27 +305,72 @@ describe("a site that is lost during a transfer", () => {
       until rbd snap ls --all images/disk | grep '[1-9]% copied'; do sleep 0.1; done
       kill -STOP ${daemonsOfB}`);
 
-    await whenStatesAre({ unknown: 2 });
+    await whenStatesAre({ unknown: 3 });
     await expectWarning("check that the other cluster runs");
   }, 500_000);
 
-  test("leaves its last complete snapshot in the saved image, and not in the promoted one", async () => {
+  test("needs no saved image for a copy without a transfer", async () => {
     await shell("kill -9 $(cat /tmp/mirror.pid)");
-    await follow("Stop the mirror daemon");
 
-    expect(await follow("Save a copy whose transfer was cut off")).toContain("saved as");
-    await follow("Promote the copy");
-
-    expect(await sumOf("images/disk-saved")).toBe(copiedSum);
-    // if a later Ceph keeps the data, the page must say so
-    expect(await sumOf("images/disk")).toBe(await shell("head -c 16M /dev/zero | sha256sum"));
+    expect(await follow("Take over the copies", "idle")).toMatch(/under way\n[^]*idle: OK\n$/);
   });
 
-  test("causes a warning if it returns, while the image is primary in both sites", async () => {
+  test("gets no application while one of its copies is not taken over", async () => {
+    expect(await follow("Start the application", "disk idle")).toBe("disk: FAILED\nidle: OK\n");
+    expect(await follow("Start the application", "")).toMatch(/^FAILED: found no .*\n$/);
+  });
+
+  test("leaves its last complete snapshot in the saved image, and not in the promoted one", async () => {
+    const printed = await follow("Take over the copies", "disk idle");
+
+    expect(printed).toMatch(/cut off[^]*disk: OK\nidle: OK\n$/);
+    expect(await sumOf("images/disk")).toBe(copiedSum);
+    // if a later Ceph keeps the data, the page must say so
+    const empty = await shell("head -c 16M /dev/zero | sha256sum");
+    expect(await sumOf("images/$(rbd ls images | grep older)")).toBe(empty);
+  });
+
+  test("gets no application beside the saved image of an interrupted attempt", async () => {
+    await shell("rbd create images/disk-saved --size 4");
+    const refusal = "disk-saved\nkeep this image: it may have your only data\ndisk: FAILED\n";
+
+    expect(await follow("Take over the copies", "disk")).toBe(refusal);
+    expect(await follow("Start the application", "disk")).toBe(refusal);
+    await shell("rbd rm --no-progress images/disk-saved");
+  });
+
+  test("keeps its image when it returns, if the copy is not taken over", async () => {
     await shell(`kill -CONT ${daemonsOfB}; ${startDaemon}`);
 
-    await whenStatesAre({ replaying: 1, stopped: 1 });
+    expect(await follow("Replace the old images", "forgotten")).toContain("forgotten: FAILED");
+
+    expect(await shell("rbd --cluster b info images/forgotten")).toContain("primary: true");
+  });
+
+  test("gets a copy of the saved image, and keeps its own", async () => {
+    await follow("Replace the old images", "disk", withoutWait);
+
+    const isCopied = async () => expect(await sumOf("--cluster b images/disk")).toBe(copiedSum);
+    await eventually("the saved image has arrived", isCopied, slowly);
+    expect(await shell("rbd --cluster b ls images")).toContain("disk-older-");
+  }, 400_000);
+
+  test("causes a warning while another image is primary in both sites", async () => {
+    await whenStatesAre({ replaying: 2, stopped: 1 });
     await expectWarning("has stopped for 1 image");
+  });
+
+  test("takes an image back, also if the commands are repeated", async () => {
+    await shell("rbd --cluster b mirror image demote images/idle");
+    expect(await follow("Replace the old images", "idle", withoutWait)).toContain("idle: OK");
+    await whenStatesAre({ replaying: 3 });
+
+    expect(await follow("Move back", "idle")).toContain("Image promoted to primary\nidle: OK");
+    expect(await follow("Move back", "idle")).toBe("idle: OK\nscaled\nidle: OK\nscaled\n");
+  }, 400_000);
+
+  test("takes no image back for a PVC that has another volume there", async () => {
+    expect(await follow("Move back", "forgotten")).toMatch(/not bound.*\nforgotten: FAILED\n$/);
   });
 
   test("is paired again after it was built anew, which deletes the copies that are not primary", async () => {
@@ -322,14 +381,16 @@ describe("a site that is lost during a transfer", () => {
       message: expect.stringContaining(`rbd mirror pool peer remove images ${former?.uuid}`),
     });
 
-    await follow("Pair with a rebuilt site");
+    expect(await follow("Pair with a rebuilt site")).toContain("forgotten is not taken over");
+    expect((await mirrorInfo(alone.ceph, place)).peers).toEqual([former]);
+    await follow("Pair with a rebuilt site", "", { "has_no_copies &&": "" });
     expect(await addPeer(alone.ceph)).toEqual({ state: "done" });
     await shell(startDaemon);
 
     const areEqual = async () => {
       expect(await shell("rbd --cluster b ls images")).toBe("disk\n");
-      expect(await shell("rbd ls images")).toBe("disk\ndisk-saved\n");
+      expect(await shell("rbd ls images")).toMatch(/^disk\ndisk-older-\d+\n$/);
     };
-    await eventually("only the promoted image is in both sites", areEqual, slowly);
+    await eventually("only the primary images are in both sites", areEqual, slowly);
   }, 400_000);
 });

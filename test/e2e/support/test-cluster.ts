@@ -147,6 +147,12 @@ export const testCluster = {
     await run("ip", ["-n", "tc-control", "link", "set", `tcp${node}`, link]);
   },
 
+  /** Limits what a node sends to a rate such as `32mbit`, or ends that limit. */
+  async setRate(node: number, rate: string | undefined): Promise<void> {
+    const queue = rate === undefined ? "pfifo" : `tbf rate ${rate} burst 256k latency 50ms`;
+    await run("tc", `-n tc-node${node} qdisc replace dev eth0 root ${queue}`.split(" "));
+  },
+
   /** Cuts a node's power, or boots it again. Its /var/lib and its disks stay. */
   async setPower(node: number, power: "off" | "on"): Promise<void> {
     await run(script, [power, String(node)]);

@@ -264,10 +264,14 @@ describe("a site that is lost during a transfer", () => {
     return eventually("the images have these states", check, slowly);
   };
 
-  /** Each PVC has the image of its name. The page's site-b is the first cluster. */
+  /**
+   * Each PVC has the image of its name. The page's site-b is the first cluster. The other has no
+   * mgr, and so gives no status of an image.
+   */
   const withoutKubernetes = (pvcs: string) => `
     rbd_a() { rbd --cluster b "$@"; }
     rbd_b() { rbd "$@"; }
+    wait_for_copy() { echo waited; }
     kubectl() {
       case $* in
         *'get pvc -o'*) echo ${pvcs} ;;
@@ -284,9 +288,6 @@ describe("a site that is lost during a transfer", () => {
     const commands = [...shellOfPage, ...commandsOf(page, section), "true"].join("\n");
     return alone.exec("bash", "-c", filledIn(commands, { mirrored: "images", ...changes }));
   }
-
-  /** The copy may take longer than a command is allowed to. */
-  const withoutWait = { "&& for_each_pvc wait_for_copy rbd_a": "" };
 
   async function expectWarning(words: string): Promise<void> {
     expect(await reportsWith(alone.ceph)).toMatchObject({
@@ -348,7 +349,7 @@ describe("a site that is lost during a transfer", () => {
   });
 
   test("gets a copy of the saved image, and keeps its own", async () => {
-    await follow("Replace the old images", "disk", withoutWait);
+    await follow("Replace the old images", "disk");
 
     const isCopied = async () => expect(await sumOf("--cluster b images/disk")).toBe(copiedSum);
     await eventually("the saved image has arrived", isCopied, slowly);
@@ -362,10 +363,10 @@ describe("a site that is lost during a transfer", () => {
 
   test("takes an image back, also if the commands are repeated", async () => {
     await shell("rbd --cluster b mirror image demote images/idle");
-    expect(await follow("Replace the old images", "idle", withoutWait)).toContain("idle: OK");
+    expect(await follow("Replace the old images", "idle")).toContain("idle: OK");
     await whenStatesAre({ replaying: 3 });
 
-    expect(await follow("Move back", "idle")).toContain("Image promoted to primary\nidle: OK");
+    expect(await follow("Move back", "idle")).toMatch(/^waited\n[^]*promoted to primary\nidle: OK/);
     expect(await follow("Move back", "idle")).toBe("idle: OK\nscaled\nidle: OK\nscaled\n");
   }, 400_000);
 

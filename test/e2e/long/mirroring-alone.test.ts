@@ -390,7 +390,8 @@ describe("a site that is lost during a transfer", () => {
 
     const areEqual = async () => {
       expect(await shell("rbd --cluster b ls images")).toBe("disk\n");
-      expect(await shell("rbd ls images")).toMatch(/^disk\ndisk-older-\d+\n$/);
+      // Ceph keeps an image that was demoted and has not yet copied a snapshot
+      expect(await shell("rbd ls images | grep -v idle")).toMatch(/^disk\ndisk-older-\d+\n$/);
     };
     await eventually("only the primary images are in both sites", areEqual, slowly);
   }, 400_000);

@@ -52,7 +52,8 @@ async function daemonsScheduledSince(from: number): Promise<string[]> {
 /** Waits for a whole pass of the operator that runs now: it must follow a harmless edit. */
 async function whenOperatorHasPassed(): Promise<void> {
   await kubectl(["rollout", "status", "-n", namespace, "deploy/rook-ceph-operator"]);
-  const minutes = (await readCephCluster()).spec.waitTimeoutForHealthyOSDInMinutes ?? 10;
+  const { spec } = await readCephCluster();
+  const minutes = Number(spec["waitTimeoutForHealthyOSDInMinutes"] ?? 10);
   const edit = JSON.stringify({ spec: { waitTimeoutForHealthyOSDInMinutes: minutes + 1 } });
   await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, "--type=merge", "-p", edit]);
   await waitForReady();

@@ -40,6 +40,7 @@ const sites = [siteA, siteB];
 export const inOneKubernetes: Placeholders = {
   "in site-a site-b": `in ${siteA.ceph} ${siteB.ceph}`,
   "--context $site -n rook-ceph": "-n $site",
+  '--context "$1" -n shop': '-n "$1"',
   '--context "$1" ': "",
   "namespace: shop": `namespace: ${siteB.name}`,
   ...Object.fromEntries(

@@ -192,5 +192,6 @@ export const testCluster = {
 
 async function purge(): Promise<void> {
   await keepAudit(testCluster.auditLog, testCluster.keptRequests);
-  await run(script, ["down", "--purge"]);
+  // the images of many nodes can take minutes to delete
+  await run(script, ["down", "--purge"], { seconds: 600 });
 }

@@ -313,7 +313,10 @@ describe("a site that is lost during a transfer", () => {
   test("needs no saved image for a copy without a transfer", async () => {
     await shell("kill -9 $(cat /tmp/mirror.pid)");
 
-    expect(await follow("Take over the copies", "idle")).toMatch(/under way\n[^]*idle: OK\n$/);
+    const printed = await follow("Take over the copies", "idle");
+
+    expect(printed).toMatch(/\.mirror\..* \d\d:\d\d:\d\d .*\nno transfer was under way\n/);
+    expect(printed).toMatch(/idle: OK\n$/);
   });
 
   test("gets no application while one of its copies is not taken over", async () => {

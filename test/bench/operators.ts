@@ -40,10 +40,10 @@ const scenes = new Map<string, readonly (() => Promise<Figures>)[]>([
   ["bring-up", []],
   ["rest", [restart, addServices, undisturbedWrites, atRest]],
   ["writes", [addServices, undisturbedWrites]],
+  ["throughput", [addServices, throughput]],
   ["roll-out", [addServices, () => pauses({ update })]],
   ["drain", [addServices, () => pauses({ drain })]],
   ["power", [addServices, () => pauses(powerLosses)]],
-  ["throughput", [addServices, throughput]],
   ["pauses", [addServices, () => pauses(disturbances)]],
 ]);
 
@@ -85,6 +85,9 @@ const only = process.env["ONLY"]?.match(/\S+/g) ?? [""];
 const known = [...scenes.keys()].slice(1).join(", ");
 const mistake = only.find((word) => !scenes.has(word));
 if (mistake !== undefined) refuse(`ONLY has "${mistake}"; leave it out, or give some of ${known}`);
+const repeated = only.find((word) => ["roll-out", "drain", "power"].includes(word));
+if (only.includes("pauses") && repeated !== undefined)
+  refuse(`ONLY has "${repeated}", which is a part of "pauses"; leave out one of them`);
 // several words share one cluster, on which the quiet scenes come first
 const chosen = new Set([...scenes].flatMap(([word, each]) => (only.includes(word) ? each : [])));
 const options = process.env["OPTIONS"] ?? "";

@@ -419,7 +419,7 @@ describe("a user who acts while the operator is down", () => {
           await command("set", () => service.splice(0, 1, ...wanted));
         return {};
       };
-      manager.controller(Note).owns(ConfigMap).reconcileRequests({ reconcile });
+      manager.controller(Note).reconcileRequests({ reconcile });
     });
   const remove: Workload<Post> = {
     name: "delete",

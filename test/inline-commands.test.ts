@@ -18,7 +18,7 @@ const pages = [
  * These tests run the commands of their pages as they are written: the commands need servers or a
  * second cluster.
  */
-const endToEnd = ["nfs", "mirroring"]
+const endToEnd = ["nfs", "mirroring", "mirroring-alone"]
   .map((name) => readFileSync(new URL(`./e2e/long/${name}.test.ts`, import.meta.url), "utf8"))
   .join("");
 const isRunThere = (command: string) =>

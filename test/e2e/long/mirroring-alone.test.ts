@@ -246,9 +246,10 @@ for name in idle forgotten; do b rbd create images/$name --size 4; done
 for name in disk idle forgotten; do b rbd mirror image enable images/$name snapshot; done
 ${startDaemon}`;
 
+const slowly = { seconds: 180, everyMs: 5000 };
+
 describe("a site that is lost during a transfer", () => {
   const page = "docs/sites/fail-over.md";
-  const slowly = { seconds: 180, everyMs: 5000 };
   const daemonsOfB = "$(cat /tmp/b-{osd,mon,mirror}.pid)";
   let alone: CephAlone;
   let copiedSum: string;
@@ -398,4 +399,32 @@ describe("a site that is lost during a transfer", () => {
     };
     await eventually("only the primary images are in both sites", areEqual, slowly);
   }, 400_000);
+});
+
+describe("a copy that was written to while its source was primary", () => {
+  let alone: CephAlone;
+  beforeAll(async () => {
+    alone = await startCephAlone("ceph-alone", "sid", bothWays);
+  }, 400_000);
+  afterAll(() => alone.stop());
+
+  const shell = (script: string) => alone.exec("bash", "-eo", "pipefail", "-c", script);
+  const sumOf = (image: string) => shell(`rbd export --no-progress ${image} - | sha256sum`);
+
+  test("is in split-brain, until the page's command discards those writes", async () => {
+    await shell(`until rbd snap ls --all images/idle | grep '[0-9] copied'; do sleep 2; done
+      rbd mirror image promote --force images/idle
+      rbd bench --io-type write --io-total 256K images/idle
+      rbd mirror image demote images/idle`);
+    const isSplit = async () =>
+      expect(await shell("rbd mirror image status images/idle")).toContain("split-brain");
+    await eventually("the copy is in split-brain", isSplit, slowly);
+    const sourceSum = await sumOf("--cluster b images/idle");
+    expect(await sumOf("images/idle")).not.toBe(sourceSum);
+
+    await shell(filledIn("rbd mirror image resync POOL/IMAGE", { "POOL/IMAGE": "images/idle" }));
+
+    const isCopied = async () => expect(await sumOf("images/idle")).toBe(sourceSum);
+    await eventually("the copy equals its source", isCopied, slowly);
+  }, 500_000);
 });

@@ -9,8 +9,8 @@ import {
   type CephStatus,
   ceph,
   cephCluster,
-  clusterName,
   deployToolbox,
+  patchCephCluster,
   readCephCluster,
   waitForReady,
 } from "../support/ceph-cluster.ts";
@@ -47,18 +47,6 @@ newPodsContract(() => ({
   addWebhook: async (name, fault) => void webhookEnds.push(await startRefusingWebhook(name, fault)),
   until: (expectations) => eventually("Kubernetes has come to rest", expectations, { seconds: 90 }),
 }));
-
-const patch = (spec: object) =>
-  kubectl([
-    "patch",
-    "-n",
-    namespace,
-    "cephcluster",
-    clusterName,
-    "--type=merge",
-    "-p",
-    JSON.stringify({ spec }),
-  ]);
 
 const osdsRequest = (cpu: string) => ({ resources: { osd: { requests: { cpu } } } });
 
@@ -109,23 +97,6 @@ async function expectStatusToAskForHelp(cause: string): Promise<void> {
   expect(said).toContain(cause);
 }
 
-function tag(node: number, image: string, as: string): Promise<string> {
-  const socket = join(testCluster.state, `node${node}/containerd.sock`);
-  return testCluster.exec(
-    node,
-    "ctr",
-    "-a",
-    socket,
-    "-n",
-    "k8s.io",
-    "images",
-    "tag",
-    "--force",
-    image,
-    as,
-  );
-}
-
 describe("an update of a cluster with four OSDs, of which node1 has two", () => {
   const alias = "localhost/ceph:patched";
   let image: string;
@@ -152,12 +123,12 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
   test("stops no mon whose Pod a LimitRange makes invalid", async () => {
     await applyObjects(limitRangeOf(namespace, "small", { default: { cpu: "50m" } }));
 
-    await patch({ annotations: { mon: { team: "x" } } });
+    await patchCephCluster({ annotations: { mon: { team: "x" } } });
 
     await until("Progressing", "False", /limit of 50m; change LimitRange small/);
     await expectAllRun();
     await expectStatusToAskForHelp("LimitRange small");
-    await patch({ annotations: null });
+    await patchCephCluster({ annotations: null });
     await kubectl(["delete", "-n", namespace, "limitrange", "small"]);
     await untilReady();
   }, 900_000);
@@ -176,7 +147,7 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
     await applyObjects(limitRangeOf(namespace, "free", { defaultRequest: { cpu: "0" } }));
     await allow(50);
 
-    await patch(osdsRequest("150m"));
+    await patchCephCluster(osdsRequest("150m"));
     await until("Progressing", "False", /1 of 4.*ResourceQuota team has too little requests\.cpu/);
     await expectAllRun();
     await expectStatusToAskForHelp("ResourceQuota team");
@@ -187,7 +158,7 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
     const victim = (await daemonPods("osd")).find(({ spec }) => spec?.nodeName === "node1");
     await kubectl(["delete", "-n", namespace, "pod", victim?.metadata.name ?? ""]);
     await until("Ready", "False", /exceeded quota/);
-    await patch(osdsRequest("100m"));
+    await patchCephCluster(osdsRequest("100m"));
     await untilReady();
     await expectAllRun();
     await kubectl(["delete", "-n", namespace, "resourcequota/team", "limitrange/free"]);
@@ -195,10 +166,10 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
 
   test("stops no daemon on a node that lacks the image", async () => {
     const before = await uidsOn("node3");
-    for (const node of [1, 2]) await tag(node, image, alias);
+    for (const node of [1, 2]) await testCluster.tagImage(node, image, alias);
     // the Job that detects the version must not land on node3
     await kubectl(["cordon", "node3"]);
-    await patch({ cephVersion: { image: alias } });
+    await patchCephCluster({ cephVersion: { image: alias } });
     await until("Progressing", "True", /Job rook-ceph-detect-version-node3 on node3 cannot pull/);
     await kubectl(["uncordon", "node3"]);
 
@@ -207,13 +178,13 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
     expect(await uidsOn("node3")).toEqual(before);
     await expectAllRun();
     await expectStatusToAskForHelp("cannot pull its image");
-    await tag(3, image, alias);
+    await testCluster.tagImage(3, image, alias);
     await untilReady();
   }, 1_200_000);
 
   test("cures OSDs that all crash, although the map calls them up", async () => {
     const older = await testCluster.cephImage("trixie");
-    for (const node of [1, 2, 3]) await tag(node, older, alias);
+    for (const node of [1, 2, 3]) await testCluster.tagImage(node, older, alias);
     const containers = (await daemonPods("osd")).map(({ spec, status }) => ({
       node: Number(spec?.nodeName?.replace("node", "")),
       id: status?.containerStatuses?.[0]?.containerID?.replace("containerd://", "") ?? "",
@@ -234,7 +205,7 @@ describe("an update of a cluster with four OSDs, of which node1 has two", () => 
       { seconds: 180 },
     );
     // a new mgr knows no PG, so Ceph allows no stop
-    await patch({ cephVersion: { image } });
+    await patchCephCluster({ cephVersion: { image } });
     await until("Ready", "False", /Updating OSDs|Starting OSDs/);
     expect((await ceph<CephStatus>("status")).osdmap.num_up_osds).toBeGreaterThanOrEqual(3);
 

@@ -96,6 +96,12 @@ export async function createCephCluster(shape: CephClusterShape): Promise<void> 
   await applyObjects(await cephCluster(shape));
 }
 
+/** Changes the CephCluster's spec with a merge patch, as a user does. */
+export async function patchCephCluster(spec: object): Promise<void> {
+  const patch = ["--type=merge", "-p", JSON.stringify({ spec })];
+  await kubectl(["patch", "-n", namespace, "cephcluster", clusterName, ...patch]);
+}
+
 /** As it is now. */
 export function readCephCluster(): Promise<CephClusterObject> {
   return getObject<CephClusterObject>(namespace, "cephcluster", clusterName);

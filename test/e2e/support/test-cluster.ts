@@ -163,6 +163,12 @@ export const testCluster = {
     await run(script, ["load", tar], { seconds: 600 });
   },
 
+  /** Gives an image that a node has a further name there, as if the node had pulled that one. */
+  async tagImage(node: number, image: string, alias: string): Promise<void> {
+    const ctr = ["ctr", "-a", join(state, `node${node}/containerd.sock`), "-n", "k8s.io"];
+    await testCluster.exec(node, ...ctr, "images", "tag", "--force", image, alias);
+  },
+
   /**
    * A Ceph image that the nodes have: that of one of Debian's suites; by default the one in
    * `CEPH_IMAGE`, or else the newest.

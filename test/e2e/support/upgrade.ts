@@ -1,14 +1,14 @@
 import { expect } from "@jest/globals";
 import {
   cephCluster,
-  clusterName,
   deployToolbox,
+  patchCephCluster,
   readCephCluster,
   toolbox,
   waitForReady,
 } from "./ceph-cluster.ts";
 import { eventually } from "./eventually.ts";
-import { applyObjects, kubectl } from "./kubectl.ts";
+import { applyObjects } from "./kubectl.ts";
 import { namespace, operator } from "./operator.ts";
 import { testCluster } from "./test-cluster.ts";
 
@@ -52,18 +52,8 @@ export async function createOldCluster(
 }
 
 /** As a user changes the image. */
-export async function setImage(image: string): Promise<void> {
-  const patch = JSON.stringify({ spec: { cephVersion: { image } } });
-  await kubectl([
-    "patch",
-    "-n",
-    namespace,
-    "cephcluster",
-    clusterName,
-    "--type=merge",
-    "-p",
-    patch,
-  ]);
+export function setImage(image: string): Promise<void> {
+  return patchCephCluster({ cephVersion: { image } });
 }
 
 /** Until the cluster is Ready at this version. */

@@ -45,6 +45,22 @@ export function applyContract({ configMap, deployment, key, subject }: ContractO
     });
   });
 
+  test("a quantity that is applied as a number comes back as a text", async () => {
+    const { kube } = subject();
+    const plain = deployment(key("applied"));
+    const resources = { requests: { cpu: 0, memory: 64_000_000 }, limits: { cpu: 2 } };
+    const containers = [{ name: "main", image: "none:none", resources }];
+    const template = { ...plain.spec?.template, spec: { containers } };
+    const sent = { ...plain, spec: { ...plain.spec, template } } as unknown as Deployment;
+
+    const { spec } = await kube.apply(Deployment, sent, manager);
+
+    expect(spec?.template.spec?.containers[0]?.resources).toEqual({
+      requests: { cpu: "0", memory: "64M" },
+      limits: { cpu: "2" },
+    });
+  });
+
   test("apply merges lists by their key", async () => {
     const { kube } = subject();
     const where = key("applied");

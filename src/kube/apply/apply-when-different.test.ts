@@ -257,3 +257,38 @@ test("a Secret with stringData is written once, and loses a key that is no longe
   expect(kube.writes()).toHaveLength(1);
   expect((await apply({ user: "me" })).object.data).toEqual({ user: btoa("me") });
 });
+
+describe("a request of the number 0", () => {
+  const requesting = (requests: object) =>
+    ({
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: {
+        selector: { matchLabels: { app: "it" } },
+        template: {
+          metadata: { labels: { app: "it" } },
+          spec: { containers: [{ name: "main", image: "1", resources: { requests } }] },
+        },
+      },
+    }) as Deployment;
+
+  test("is applied once", async () => {
+    const kube = createFakeKube();
+    await applyWhenDifferent(kube, Deployment, requesting({ cpu: 0 }), options);
+
+    await applyWhenDifferent(kube, Deployment, requesting({ cpu: 0 }), options);
+
+    expect(kube.writes()).toHaveLength(1);
+  });
+
+  test("is added to the other requests, because a missing request means the whole limit", async () => {
+    const kube = createFakeKube();
+    await applyWhenDifferent(kube, Deployment, requesting({ memory: "1Gi" }), options);
+
+    const wanted = requesting({ memory: "1Gi", cpu: 0 });
+    const { object } = await applyWhenDifferent(kube, Deployment, wanted, options);
+
+    expect(object.spec?.template.spec?.containers[0]?.resources?.requests?.["cpu"]).toBe("0");
+  });
+});

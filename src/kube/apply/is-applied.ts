@@ -359,6 +359,8 @@ function keyOf(item: unknown, key: string): unknown {
 /** Whether two values that are owned as a whole are equal. */
 function isSame(desired: unknown, actual: unknown, name: string): boolean {
   if (desired === actual) return true;
+  // the API server omits other fields that are 0, but returns the quantity 0 as "0"
+  if (typeof desired === "number" && quantities.has(name)) return sameQuantity(desired, actual);
   if (isNothing(desired) || desired === false || desired === 0) return isNothing(actual);
   if (Array.isArray(desired))
     return (

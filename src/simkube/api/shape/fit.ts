@@ -30,8 +30,9 @@ export function shapeNamed(name: string): Shape | undefined {
 }
 
 /**
- * The value as the server reads it, without unknown fields and nulls; the same value if nothing is
- * removed. `known` has been read before: identical parts are not read again.
+ * The value as the server reads it: without unknown fields and nulls, and with each quantity as a
+ * text. The same value if nothing changes. `known` has been read before: identical parts are not
+ * read again.
  */
 export function fit(
   shape: Shape,
@@ -50,7 +51,7 @@ export function fit(
     case "scalar": {
       const wanted = misreading(shape.of, value);
       if (wanted !== undefined) hear.wrong(path, wanted, value);
-      return value;
+      return shape.of === "quantity" && typeof value === "number" ? quantityText(value) : value;
     }
     case "list":
       return fitList(shape, value, hear, path);
@@ -175,6 +176,15 @@ const quantityPattern = /^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+|[numkMGTPE]|[KMGTP
 
 function isQuantity(value: unknown): boolean {
   return typeof value === "number" || (typeof value === "string" && quantityPattern.test(value));
+}
+
+/** The text that Kubernetes makes of a number: 0.5 becomes `500m`, and 2000 becomes `2k`. */
+function quantityText(amount: number): string {
+  if (amount === 0) return "0";
+  if (!Number.isInteger(amount)) return `${Math.round(amount * 1000)}m`;
+  const suffixes = ["", "k", "M", "G", "T", "P", "E"];
+  const power = suffixes.findLastIndex((_, index) => amount % 1000 ** index === 0);
+  return `${amount / 1000 ** power}${suffixes[power] ?? ""}`;
 }
 
 function isBase64(text: string): boolean {

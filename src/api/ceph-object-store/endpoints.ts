@@ -30,6 +30,16 @@ export function serviceHostOf(store: CephObjectStore): string {
 }
 
 /**
+ * All names by which Pods usually reach the store's Service. Kubernetes does not tell its DNS
+ * domain, so the longest name has the default one.
+ */
+export function serviceNamesOf(store: CephObjectStore): string[] {
+  const service = names.service(nameOf(store));
+  const host = serviceHostOf(store);
+  return [host, `${host}.cluster.local`, `${service}.${store.metadata.namespace}`, service];
+}
+
+/**
  * Where the RGWs themselves answer: the Service, or the first external endpoint. HTTPS if they have
  * a certificate.
  */

@@ -72,11 +72,21 @@ describe("the options of RGWs", () => {
     ).toEqual([]);
   });
 
+  test("list each usual name of the Service beside those of hosting and of the zone", () => {
+    expect(flagsOf(full, zone, 20)["rgw_dns_name"]?.split(",")).toEqual([
+      "s3.example.com",
+      "rook-ceph-rgw-it.ns.svc",
+      "rook-ceph-rgw-it.ns.svc.cluster.local",
+      "rook-ceph-rgw-it.ns",
+      "rook-ceph-rgw-it",
+      "lb.example.com",
+    ]);
+  });
+
   test("follow the fields, and rgwCommandFlags wins", () => {
     expect(flagsOf(full, zone, 20)).toMatchObject({
       rgw_zone: "other",
       rgw_enable_apis: "swift,swift_auth,admin,sts,iam,notifications",
-      rgw_dns_name: "s3.example.com,rook-ceph-rgw-it.ns.svc,lb.example.com",
       rgw_crypt_vault_prefix: "/v1/rgw/data",
       rgw_crypt_vault_token_file: "/etc/vault/rgw/kms/vault.token",
       rgw_crypt_sse_s3_vault_auth: "agent",

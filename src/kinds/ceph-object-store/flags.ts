@@ -4,7 +4,7 @@ import {
   gatewayOf,
   servesApi,
 } from "../../api/ceph-object-store/ceph-object-store.ts";
-import { serviceHostOf, tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
+import { serviceNamesOf, tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { isTrue } from "../../api/shared/is-true.ts";
 import type { RgwSite } from "../../ceph/commands/rgw.ts";
@@ -171,7 +171,7 @@ function dnsNamesOf(
   );
   return given.length === 0
     ? undefined
-    : [...new Set([...given, serviceHostOf(store), ...ofZone])].join(",");
+    : [...new Set([...given, ...serviceNamesOf(store), ...ofZone])].join(",");
 }
 
 /** The DNS names in `hosting`. */

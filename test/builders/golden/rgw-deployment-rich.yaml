@@ -132,7 +132,7 @@ spec:
             - --rgw-realm=my-store
             - --rgw-zonegroup=my-store
             - --rgw-zone=my-store
-            - --rgw-dns-name=s3.example.com,rook-ceph-rgw-my-store.rook-ceph.svc
+            - --rgw-dns-name=s3.example.com,rook-ceph-rgw-my-store.rook-ceph.svc,rook-ceph-rgw-my-store.rook-ceph.svc.cluster.local,rook-ceph-rgw-my-store.rook-ceph,rook-ceph-rgw-my-store
             - --rgw-enable-ops-log=true
             - --rgw-ops-log-file-path=/var/log/rgw/ops.log
           env:

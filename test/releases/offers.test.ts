@@ -26,7 +26,10 @@ beforeAll(async () => {
   today = new Set(await offersOf("."));
 }, 120_000);
 
-/** Whether the offer is a choice of a field that now has no list of choices, and takes any text. */
+/**
+ * Whether the offer is a choice of a field that now has no list of choices, and takes any text.
+ * `choices.test.ts` shows that a wrong text is still found.
+ */
 function isAmongAllTexts(offer: string): boolean {
   const [, field] = /^(field \S+ \S+) "/.exec(offer) ?? [];
   return today.has(`${field} string`) && ![...today].some((each) => each.startsWith(`${field} "`));

@@ -3,6 +3,7 @@ import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { poolMirroringProblems } from "../../../api/ceph-block-pool/problems.ts";
 import { namespaceMirroringProblems } from "../../../api/ceph-block-pool-rados-namespace/problems.ts";
 import { CephBlockPoolRadosNamespace } from "../../../api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephBucketNotification } from "../../../api/ceph-bucket-notification/ceph-bucket-notification.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { obsoleteFields } from "../../../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../../../api/ceph-cluster/validate-cluster.ts";
@@ -31,6 +32,7 @@ import { claimFindingsUnderRook } from "./claims-under-rook.ts";
 import { type HazardContext, hazardFindings } from "./file-hazards.ts";
 import { type FieldFinding, type Operator, warning } from "./finding.ts";
 import { misspelledOptions } from "./misspelled-options.ts";
+import { unknownEvents } from "./unknown-events.ts";
 import { isUnknown, isWithin, unknownPaths } from "./unknown-values.ts";
 import { unsupportedCeph } from "./unsupported-ceph.ts";
 import { partsOf, type Written } from "./written.ts";
@@ -99,11 +101,12 @@ export async function checkObject(
     kind === CephCluster.kind
       ? [...unsupportedCeph(spec.at("cephVersion"), operator), ...misspelledOptions(spec)]
       : [];
+  const ofEvents = kind === CephBucketNotification.kind ? unknownEvents(spec) : [];
   const found = await checkFields(meant, object, question);
   const kept = keptUnknownFields(meant.schema, object, "", operator).filter(
     ({ field }) => !found.some((each) => each.field === field),
   );
-  return [...found, ...ofCeph, ...kept];
+  return [...found, ...ofCeph, ...ofEvents, ...kept];
 }
 
 const notInRook = `Rook ${knownRook} does not have it; unless your version does, check its spelling and its indentation`;

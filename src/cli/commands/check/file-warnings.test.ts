@@ -571,3 +571,29 @@ describe("an option of Ceph", () => {
     },
   );
 });
+
+describe.each(operators)("an event of a bucket notification, for %s,", (operator) => {
+  const withEvent = (event: string) =>
+    object("CephBucketNotification", `topic: a\nevents: ["s3:ObjectRemoved:*", "${event}"]`);
+
+  test("is an error if it is misspelled", async () => {
+    expect((await check(withEvent("s3:ObjectCreate:*"), operator)).findings).toMatchObject([
+      {
+        severity: "error",
+        field: "spec.events[1]",
+        message: expect.stringContaining("write s3:ObjectCreated:*"),
+      },
+    ]);
+  });
+
+  test("gets a warning if a later Ceph may have it", async () => {
+    expect(await codes(withEvent("s3:ObjectTagging:Put"), operator)).toEqual(["InvalidValue"]);
+  });
+
+  test.each(["s3:ObjectLifecycle:Transition:Noncurrent", `\${EVENT}`])(
+    "may be %s",
+    async (event) => {
+      expect(await codes(withEvent(event), operator)).toEqual([]);
+    },
+  );
+});

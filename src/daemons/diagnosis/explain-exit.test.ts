@@ -36,7 +36,7 @@ describe("a container's trouble", () => {
         since: undefined,
         detail: "exit code 1: as it is",
         help: "see its log",
-        exit: { how: "exit code 1", message },
+        exit: { how: "exit code 1", message, namespace: "storage" },
       },
       codes,
       (...answers) => ({

@@ -1,4 +1,4 @@
-import { type Job, jobEnd, type Stored } from "../../kube/index.ts";
+import { type Job, jobEnd, namespaceOf, type Stored } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
 import { advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
@@ -30,7 +30,9 @@ export function jobTrouble(
       what: "failed",
       since: failedAt,
       detail: failure.message,
-      help: [advise("see", command`kubectl describe job ${job.metadata.name}`)],
+      help: [
+        advise("see", command`kubectl -n ${namespaceOf(job)} describe job ${job.metadata.name}`),
+      ],
     };
   const warning = seen.warnings.get(job.metadata.uid);
   if (pod !== undefined || warning === undefined) return undefined;

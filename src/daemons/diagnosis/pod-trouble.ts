@@ -187,7 +187,7 @@ function containerTrouble(
       since,
       detail: `${how}${words === undefined ? "" : `: ${words}`}`,
       help: remedyFor(words) ?? [seeLog(pod, container.name, hasRestarted)],
-      exit: { how, code, message: ended.message ?? "" },
+      exit: { how, code, message: ended.message ?? "", namespace: namespaceOf(pod) },
     };
     return explainExit(trouble, addressCodes, ({ family, addresses }) => ({
       what: `Kubernetes assigns Pods no ${family} address here (this Pod has ${addresses})`,

@@ -23,6 +23,8 @@ export interface Trouble {
     readonly how: string;
     readonly code?: number | undefined;
     readonly message: string;
+    /** The namespace of its Pod, for the commands of a remedy. */
+    readonly namespace: string;
   };
   /** Set if `detail` and `help` explain such an answer. */
   readonly isAnswer?: boolean;

@@ -146,7 +146,7 @@ const ofOneMon = (message: string) =>
   message
     .replace("2 of 3 in", "0 of 1 in")
     .replace("node2", "node1")
-    .replace("; it will be replaced at <time> unless it comes back", "");
+    .replace("; mon <mon> will be replaced at <time> unless it comes back", "");
 const ofOneDomain = (message: string) =>
   message.replace("there are <domains>", "there is <domains>");
 const ofOneNode = (message: string) =>

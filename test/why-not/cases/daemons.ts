@@ -37,7 +37,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon's node is cordoned, and its Pod gone",
     reason: "NodeDrained",
     message:
-      "node2 is cordoned: mon.<mon> is out of quorum; Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot be scheduled (since <time>): 0/3 nodes are available: 1 node(s) were unschedulable; kubectl uncordon node2; it will be replaced at <time> unless it comes back",
+      "node2 is cordoned: mon.<mon> is out of quorum; Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot be scheduled (since <time>): 0/3 nodes are available: 1 node(s) were unschedulable; kubectl uncordon node2; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) => {
       const [pod] = podsOf(world, monB);
       const end = cordon(world, pod?.spec?.nodeName ?? "");
@@ -50,7 +50,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a node that is lost",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) => powerOff(world, "node2"),
     values: { mon: "b", node: "node2" },
   },
@@ -58,7 +58,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon's folder belongs to another cluster",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): exit code 1: its store in dataDirHostPath belongs to another cluster; to get that cluster back with its data, as after a reinstallation: jackdaw recover; to leave it as it is, use another dataDirHostPath; only if nobody needs that cluster's data, remove folder mon-<mon> on node2; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): exit code 1: its store in dataDirHostPath belongs to another cluster; to get that cluster back with its data, as after a reinstallation: jackdaw recover; to leave it as it is, use another dataDirHostPath; only if nobody needs that cluster's data, remove folder mon-<mon> on node2; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "crash",
@@ -71,7 +71,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a syntax error in the user's ceph.conf",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; it will be replaced at <time> unless it comes back; warning: Ceph cannot read ConfigMap rook-config-override, so no daemon can start again: line <line> of its key config is neither a [section] nor of the form name = value; correct or remove it [OverrideUnreadable]",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: global_init: error reading config file. parse error: expected '\"]\"' in line <line> at position <position>; correct ConfigMap rook-config-override; mon <mon> will be replaced at <time> unless it comes back; warning: Ceph cannot read ConfigMap rook-config-override, so no daemon can start again: line <line> of its key config is neither a [section] nor of the form name = value; correct or remove it [OverrideUnreadable]",
     plant: (world) => {
       const write = (config: string) =>
         changeObject(world, ConfigMap, "rook-config-override", (map) => ({
@@ -88,7 +88,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a daemon without access to its folder (SELinux)",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: install: cannot create directory '<folder>': Permission denied; its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 is crash-looping (since <time>): exit code 1: install: cannot create directory '<folder>': Permission denied; its node denies access to that directory, probably because of SELinux: set ROOK_HOSTPATH_REQUIRES_PRIVILEGED to true in the operator's Deployment; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "crash",
@@ -101,7 +101,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon that runs out of memory",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 was OOMKilled (since <time>): its limit is <limit>; raise resources.mon.limits.memory; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 was OOMKilled (since <time>): its limit is <limit>; raise resources.mon.limits.memory; mon <mon> will be replaced at <time> unless it comes back",
     spec: { resources: { mon: { limits: { memory: "512Mi" } } } },
     plant: (world) =>
       failAs(world, monB, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
@@ -111,7 +111,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "dataDirHostPath cannot be written to",
     reason: "StartingMons",
     message:
-      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): MountVolume.SetUp failed for volume "ceph-daemon-data" : mkdir <path>: read-only file system; make it writable; the kernel remounts a failing disk read-only and logs the reason; it will be replaced at <time> unless it comes back',
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot start (since <time>): MountVolume.SetUp failed for volume "ceph-daemon-data" : mkdir <path>: read-only file system; make it writable; the kernel remounts a failing disk read-only and logs the reason; mon <mon> will be replaced at <time> unless it comes back',
     plant: (world) =>
       failAs(world, monB, {
         type: "stuck",
@@ -127,7 +127,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a failing probe",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 fails its probe (since <time>): <words>; see kubectl logs -n rook-ceph <pod>; if the node is only slow, lengthen healthCheck.startupProbe; it will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on node2 fails its probe (since <time>): <words>; see kubectl logs -n rook-ceph <pod>; if the node is only slow, lengthen healthCheck.startupProbe; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) =>
       failAs(world, monB, {
         type: "unready",
@@ -142,7 +142,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a daemon's Pod that is refused",
     reason: "StartingMons",
     message:
-      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own; it will be replaced at <time> unless it comes back',
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own; mon <mon> will be replaced at <time> unless it comes back',
     plant: (world) => {
       const end = refusePods(
         world,
@@ -171,7 +171,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a missing disk of an OSD",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if it is lost, remove the OSD: kubectl annotate deployment rook-ceph-osd-<id> osd.rook.io/remove=yes-really-remove-osd-<id>",
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if it is lost, remove the OSD: kubectl -n rook-ceph annotate deployment rook-ceph-osd-<id> osd.rook.io/remove=yes-really-remove-osd-<id>",
     plant: (world) => setDisks(world, "node2", ""),
     values: { osd: "osd.1", node: "node2" },
   },

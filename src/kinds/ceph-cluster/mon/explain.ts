@@ -372,7 +372,7 @@ function sayAway(findings: MonFindings): string[] {
     const next =
       at === undefined || at <= world.now || isRestarting(findings, mon)
         ? ""
-        : `; it will be replaced ${sayWhen(mon, at, world.now)} unless it comes back`;
+        : `; mon ${mon.id} will be replaced ${sayWhen(mon, at, world.now)} unless it comes back`;
     const trouble = troubleOfPod(world, mon.id, placed);
     const words = troubleOf(world, plan, mon.id);
     const hasOwnStory = next !== "" || mon.isUnmanaged || mon.movedTo !== undefined;
@@ -472,7 +472,7 @@ export function sayMajorityLost(findings: MonFindings, gone: readonly MonView[])
   return [
     sayUnanswered(findings),
     ...whom,
-    `no mon can be replaced without a majority: ${sayRescue(gone)}`,
+    `no mon can be replaced without a majority: ${sayRescue(gone, findings.world.context.namespace)}`,
   ].join("; ");
 }
 
@@ -483,11 +483,11 @@ export const keyIsRefused = `The mons refuse the admin key in Secret ${names.ide
 export const quorumIsChanging = "Starting mons: the quorum is changing";
 
 /** How the user can restore a majority. */
-function sayRescue(gone: readonly MonView[]): string {
+function sayRescue(gone: readonly MonView[], namespace: string): string {
   const moved = gone.flatMap(({ movedTo, hostname, address }) =>
     movedTo === undefined ? [] : [`${address ?? ""} on ${hostname ?? ""}`],
   );
   if (moved.length === 0)
-    return "bring them back, or restore the quorum from a remaining mon (jackdaw recover, or kubectl rook-ceph mons restore-quorum)";
+    return `bring them back, or restore the quorum from a remaining mon (jackdaw recover -n ${namespace}, or kubectl rook-ceph -n ${namespace} mons restore-quorum)`;
   return `add the former addresses next to the new ones (ip address add: ${moved.join(", ")}) and restart Ceph's Pods; once Ready is True, remove the former address and restart the mon, one node at a time: the operator then replaces it`;
 }

@@ -25,7 +25,7 @@ describe("a mon that is lost", () => {
     expect(await sayOf(world)).toMatchObject({
       reason: "StartingMons",
       message: expect.stringMatching(
-        /^Starting mons: 2 of 3 in quorum; mon b on node2 waits for node2, which is not ready \(since \d\d:\d\d:\d\dZ\): .*; it will be replaced at \d\d:\d\d:\d\dZ unless it comes back/,
+        /^Starting mons: 2 of 3 in quorum; mon b on node2 waits for node2, which is not ready \(since \d\d:\d\d:\d\dZ\): .*; mon b will be replaced at \d\d:\d\d:\d\dZ unless it comes back/,
       ),
     });
     expect(await monsOf(world)).toMatchObject({
@@ -335,6 +335,6 @@ test("the message about a mon that runs out of quorum is the same in each fracti
   }
 
   expect([...messages]).toEqual([
-    "mon b on node2 is running but not in quorum; it will be replaced within 10 min unless it comes back",
+    "mon b on node2 is running but not in quorum; mon b will be replaced within 10 min unless it comes back",
   ]);
 });

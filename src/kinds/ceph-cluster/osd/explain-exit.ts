@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { visible } from "../../../ceph/quote.ts";
 import {
   type Advice,
@@ -41,8 +40,11 @@ export const osdCodes = {
 } as const satisfies AnswerCodes;
 
 /** The trouble of an OSD, or of a Job for OSDs, with words for the answer of its script. */
-export const explainOsdExit = (trouble: Trouble): Trouble =>
-  explainExit(trouble, osdCodes, sayAnswer);
+export function explainOsdExit(trouble: Trouble): Trouble {
+  const { exit } = trouble;
+  if (exit === undefined) return trouble;
+  return explainExit(trouble, osdCodes, (answer) => sayAnswer(answer, exit.namespace));
+}
 
 /** Whether an OSD gave up because it could not read a label: its disk may be intact. */
 export function isLabelUnreadable(trouble: Trouble | undefined): boolean {
@@ -54,12 +56,18 @@ export function isDiskMissing(trouble: Trouble | undefined): boolean {
   return readAnswerLine(osdCodes, trouble?.exit?.message.trim() ?? "")?.code === "diskMissing";
 }
 
+type Goal = "replace" | "remove";
+
+const requestAnnotation = (goal: Goal, osd: number | string) =>
+  `osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
+
 /**
  * The request to replace or remove an OSD. Unlike a forced purge, it destroys the OSD only when
- * Ceph has its data elsewhere.
+ * Ceph has its data elsewhere. Every cluster has Deployments of these names, so a command without
+ * the namespace could destroy the OSD of another cluster.
  */
-export const requestCommand = (goal: "replace" | "remove", osd: number | string): Command =>
-  command`kubectl annotate deployment rook-ceph-osd-${osd} osd.rook.io/${goal}=yes-really-${goal}-osd-${osd}`;
+export const requestCommand = (goal: Goal, osd: number | string, namespace: string): Command =>
+  command`kubectl -n ${namespace} annotate deployment rook-ceph-osd-${osd} ${requestAnnotation(goal, osd)}`;
 
 /** A remedy, and then the `offer` to give the OSD up with this request. */
 const orGiveUp = (remedy: string, offer: string, request: Command): Advice => ({
@@ -67,29 +75,35 @@ const orGiveUp = (remedy: string, offer: string, request: Command): Advice => ({
   firstResort: remedy,
 });
 
-const replaceIt = (first: string, osd: string) => [
-  orGiveUp(first, "if it is lost, replace the OSD", requestCommand("replace", osd)),
+const replaceIt = (first: string, osd: string, namespace: string) => [
+  orGiveUp(first, "if it is lost, replace the OSD", requestCommand("replace", osd, namespace)),
 ];
 
 /** The kernel keeps a device decrypted after its OSD has stopped, until the node reboots. */
-const helpWithPassphrase = (restore: string, osd: string) => [
+const helpWithPassphrase = (restore: string, osd: string, namespace: string) => [
   advise("do not reboot its node, whose open device may be the last access to the data"),
   orGiveUp(
     restore,
     "only if it is lost and the device is closed, replace the OSD",
-    requestCommand("replace", osd),
+    requestCommand("replace", osd, namespace),
   ),
 ];
 
 /** The help without its offers to remove or replace this OSD. The remedy before each stays. */
 export function withoutRemoval(help: Help, osd: number): Help {
   if (typeof help === "string") return help;
-  const requests = [requestCommand("remove", osd), requestCommand("replace", osd)];
-  const isRequest = (offered: Command): boolean =>
-    requests.some((request) => isDeepStrictEqual(request, offered));
+  const requests = [requestAnnotation("remove", osd), requestAnnotation("replace", osd)];
+  const isRequest = ({ args }: Command) => args.some((arg) => requests.includes(arg));
   return help.map((step) =>
     step.commands?.some(isRequest) === true ? advise(step.firstResort ?? step.text) : step,
   );
+}
+
+/** Vault answers with 403 both to an expired token and to a path that its policy forbids. */
+function helpWithVault(words: string): string {
+  if (!/\bHTTP 403\b/.test(words))
+    return "check security.kms, that Vault is unsealed, and that its policy allows this path";
+  return "Vault's token may have expired, because nothing renews it: put a valid token into the Secret of security.kms.tokenSecretName; otherwise check that the policy of the token or role allows this path";
 }
 
 type Answer = ScriptAnswer<typeof osdCodes>;
@@ -108,27 +122,27 @@ type OfVolumes = Exclude<
   }
 >;
 
-function sayOfVolumes(answer: OfVolumes): ExitWords {
+function sayOfVolumes(answer: OfVolumes, namespace: string): ExitWords {
   switch (answer.code) {
     case "metadataMissing":
       return {
         what: `the metadata volume ${visible(answer.device)} of OSD ${answer.osd} is missing`,
-        help: replaceIt("reattach its disk", answer.osd),
+        help: replaceIt("reattach its disk", answer.osd, namespace),
       };
     case "passphraseLost":
       return {
         what: `the passphrase of OSD ${answer.osd} is missing in ${answer.place}`,
-        help: helpWithPassphrase("restore it", answer.osd),
+        help: helpWithPassphrase("restore it", answer.osd, namespace),
       };
     case "passphraseWrong":
       return {
         what: `the passphrase in ${answer.place} does not open OSD ${answer.osd}`,
-        help: helpWithPassphrase("restore the right one", answer.osd),
+        help: helpWithPassphrase("restore the right one", answer.osd, namespace),
       };
     case "vaultFailed":
       return {
         what: `Vault at ${answer.address} fails for ${answer.path}: ${answer.words}`,
-        help: "check security.kms, that Vault is unsealed, and that its policy allows this path",
+        help: helpWithVault(answer.words),
       };
     case "secretRefused":
       return {
@@ -157,7 +171,7 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
           orGiveUp(
             "keep it: ceph-bluestore-tool repair restores the label from its copies",
             "or replace the OSD",
-            requestCommand("replace", answer.osd),
+            requestCommand("replace", answer.osd, namespace),
           ),
         ],
       };
@@ -174,7 +188,7 @@ function sayOfVolumes(answer: OfVolumes): ExitWords {
   }
 }
 
-function sayAnswer(answer: Answer): ExitWords {
+function sayAnswer(answer: Answer, namespace: string): ExitWords {
   switch (answer.code) {
     case "diskMissing": {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
@@ -184,7 +198,7 @@ function sayAnswer(answer: Answer): ExitWords {
           orGiveUp(
             "reattach the disk",
             "if it is lost, remove the OSD",
-            requestCommand("remove", answer.osd),
+            requestCommand("remove", answer.osd, namespace),
           ),
         ],
       };
@@ -216,6 +230,6 @@ function sayAnswer(answer: Answer): ExitWords {
     case "labelLost":
     case "podVolume":
     case "stillInUse":
-      return sayOfVolumes(answer);
+      return sayOfVolumes(answer, namespace);
   }
 }

@@ -139,7 +139,7 @@ export function sayOsdHold(hold: OsdHold): string {
       );
       const said = `OSDs updated earlier did not come back: ${named.join(", ")}; fix these errors, or revert the spec change`;
       if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
-      return `${said}; remove OSDs whose disks are lost: ${sayCommand(requestCommand("remove", "ID"))}`;
+      return `${said}; remove OSDs whose disks are lost, as docs/disks/replace.md describes`;
     }
     case "passphrase":
       return "it is encrypted, and its new Pod may not get its passphrase";
@@ -187,7 +187,7 @@ function sayDown({ world, wanted, running, dump, keys, sightings }: OsdFindings)
     return told === undefined ? [] : [{ ...subject, trouble: told }];
   });
   const sentences = [...Map.groupBy(lost, ({ claims }) => claims === undefined).values()].flatMap(
-    explainLostNodes,
+    (osds) => explainLostNodes(osds, world.context.namespace),
   );
   const told = new Set([...lost, ...troubled].map(({ id }) => `osd.${id}`));
   return { told, sentences: [...sentences, ...sayTroubles(troubled, world.now)] };
@@ -245,25 +245,25 @@ export function tellMoved({ osd, movesTo }: Sighting): ClusterEvent[] {
 }
 
 /** What to do about an OSD whose Node no longer exists. */
-export function helpWithLostNode({ id, claims }: PlacedOsd): Advice[] {
+export function helpWithLostNode({ id, claims }: PlacedOsd, namespace: string): Advice[] {
   if (claims === undefined)
     return [
       advise("bring the node back with its disks, or move them to another storage node"),
-      advise("if the disks are lost, remove the OSD", requestCommand("remove", id)),
+      advise("if the disks are lost, remove the OSD", requestCommand("remove", id, namespace)),
     ];
   return [
     advise(
       `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there`,
     ),
-    advise("if they are lost, replace the OSD", requestCommand("replace", id)),
+    advise("if they are lost, replace the OSD", requestCommand("replace", id, namespace)),
   ];
 }
 
 /** One sentence for the OSDs whose nodes are gone; its commands are for the first of them. */
-function explainLostNodes([first, ...others]: readonly PlacedOsd[]): string[] {
+function explainLostNodes([first, ...others]: readonly PlacedOsd[], namespace: string): string[] {
   if (first === undefined) return [];
   const { id, hostname } = first;
-  const help = sayHelp(helpWithLostNode(first));
+  const help = sayHelp(helpWithLostNode(first, namespace));
   const also = others.map(
     (osd) => `osd.${osd.id}${osd.hostname === hostname ? "" : ` on ${osd.hostname}`}`,
   );
@@ -285,7 +285,11 @@ export function sayKeyStore(problems: readonly SpecProblem[]): string {
 }
 
 /** The warnings about encrypted OSDs that may not start again. */
-export function explainRisks(risks: readonly PassphraseRisk[], now: number): string[] {
+export function explainRisks(
+  risks: readonly PassphraseRisk[],
+  namespace: string,
+  now: number,
+): string[] {
   const missing = risks.filter((risk) => risk.type === "missing");
   const failed = risks.filter((risk) => risk.type === "rotationFailed");
   const daemonsOf = (some: readonly PassphraseRisk[]) =>
@@ -293,7 +297,7 @@ export function explainRisks(risks: readonly PassphraseRisk[], now: number): str
   const places = [...new Set(missing.map(({ place }) => place))];
   const lost = missing.slice(0, 1).map(({ id }) => {
     const others = places.length > 1 ? ` (also ${places.length - 1} more)` : "";
-    const help = `restore it, or else keep the Pods running and move the data: ${sayCommand(requestCommand("replace", id))}`;
+    const help = `restore it, or else keep the Pods running and move the data: ${sayCommand(requestCommand("replace", id, namespace))}`;
     return `${daemonsOf(missing)} cannot be decrypted after a restart: ${places[0]}${others} is missing; ${help}`;
   });
   const rotations = failed.slice(0, 1).map(({ job, trouble }) => {

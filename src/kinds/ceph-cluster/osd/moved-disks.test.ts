@@ -74,7 +74,7 @@ describe("an OSD that another node shows", () => {
       what: "is crash-looping",
       since: undefined,
       help: "see its log",
-      exit: { how: "exit code 1", message },
+      exit: { how: "exit code 1", message, namespace: "storage" },
     };
     const sighting = judgeSighting(osd, { ...evidence, own });
     return sayHelp(withSighting(explainOsdExit(crash), sighting).help);

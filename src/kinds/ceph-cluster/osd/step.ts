@@ -268,7 +268,11 @@ export async function checkPassphrases(
   act: Act,
 ): Promise<StepResult<readonly PassphraseRisk[]>> {
   const risks = await passphraseRisks(world, act);
-  return { outcome: done, found: risks, warnings: explainRisks(risks, world.now) };
+  return {
+    outcome: done,
+    found: risks,
+    warnings: explainRisks(risks, world.context.namespace, world.now),
+  };
 }
 
 /** Reports a `security.kms` that the operator cannot use, if a device set needs it. */

@@ -72,7 +72,7 @@ describe("an update of Ceph", () => {
     };
 
     expect(await messageAfter(20_000)).toMatch(/mon a on node1 is not ready \(since \S+\)$/);
-    expect(await messageAfter(120_000)).toMatch(/mon a on node1 .*; it will be replaced at /);
+    expect(await messageAfter(120_000)).toMatch(/mon a on node1 .*; mon a will be replaced at /);
   });
 
   test("updates mons, then mgrs, then OSDs, then the rest, one after another, and ends with the OSDs' release", async () => {

@@ -300,7 +300,10 @@ function helpWithDeletedNode(seen: Observed, daemon: Away): Advice[] {
   if (osd === undefined || isRook(seen)) return helpWithoutNode(daemon);
   const { nodes, useAllNodes } = seen.cluster?.spec.storage ?? {};
   const isListed = !useAllNodes && nodes?.some(({ name }) => name === osd.hostname) === true;
-  return [...(isListed ? [advise(sayMissingNodes([osd.hostname]))] : []), ...helpWithLostNode(osd)];
+  return [
+    ...(isListed ? [advise(sayMissingNodes([osd.hostname]))] : []),
+    ...helpWithLostNode(osd, seen.namespace),
+  ];
 }
 
 /** The trouble of a daemon that cannot be scheduled, if its volume is tied to a node that is gone. */

@@ -110,7 +110,7 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
       help: [...ownHelp, details, advise("the operator's log may say more", operatorLog(seen))],
     };
   }
-  const help = ownRemedy(seen, state) ?? referenceRemedy(state);
+  const help = ownRemedy(seen, state) ?? referenceRemedy(seen, state);
   const fallback = meaning?.isInSpec ? adviseEdit(object) : details;
   return { severity: meaning?.severity ?? "fault", help, fallback };
 }
@@ -372,10 +372,11 @@ function devicesRemedy(seen: Observed): Advice[] {
 }
 
 /** The remedy in the reference of reasons, without its Markdown. */
-function referenceRemedy(state: ObjectState): Advice[] {
+function referenceRemedy({ namespace }: Observed, state: ObjectState): Advice[] {
   const helps = meaningOf(state)?.helps ?? "–";
   if (helps === "–") return [];
   const plain = helps
+    .replaceAll("`kubectl describe ", `\`kubectl -n ${namespace} describe `)
     .replaceAll(/ \(\[[^\]]*\]\([^)]*\)\)/g, "")
     .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1");
   return [advise(plain.replaceAll("`", ""))];

@@ -246,7 +246,7 @@ test.each<[string, string, string, Parameters<typeof start>]>([
     what: "terminated",
     since: undefined,
     help: "see its log",
-    exit: { how: "exit code 1", message },
+    exit: { how: "exit code 1", message, namespace: "storage" },
   };
   const explained = explainMonExit(trouble);
   expect([explained.detail, sayHelp(explained.help)]).toEqual([`exit code 1: ${what}`, help]);

@@ -10,7 +10,7 @@ test.each([
     what: "failed",
     since: undefined,
     help: "see the Job's log",
-    exit: { how: "exit code 1", message },
+    exit: { how: "exit code 1", message, namespace: "storage" },
   };
 
   expect(sayKey(trouble, { type: "failed", trouble: job }, 3).help).toMatch(

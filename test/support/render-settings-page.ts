@@ -136,6 +136,7 @@ The operator and \`plan\` read a kubeconfig as kubectl does, and use the same cr
 | server's certificate | must be in \`certificate-authority\`, or come from a CA there, which may be an intermediate one. Without that field, the CAs of Node and of the system count, or those in \`SSL_CERT_FILE\` and \`SSL_CERT_DIR\` in place of the system's |
 | impersonation | \`as\`, \`as-uid\`, \`as-groups\`, \`as-user-extra\` |
 | \`exec\` plugins | get \`KUBERNETES_EXEC_INFO\`, and can prompt on the terminal. A plugin runs again when its credential expires or the API server rejects it |
+| kuberc | a plugin runs only if \`credentialPluginPolicy\` and \`credentialPluginAllowlist\` in \`~/.kube/kuberc\` allow it. \`KUBERC\` specifies another file, and \`KUBERC=off\` or \`KUBECTL_KUBERC=false\` ignores the file. Its aliases and defaults have no effect |
 | proxy | the cluster's \`proxy-url\`; else \`HTTPS_PROXY\`, or \`HTTP_PROXY\` for an \`http://\` server. The schemes are \`http\`, \`https\` and \`socks5\` |
 | no proxy | the variables do not apply to loopback, nor to the domains, addresses and networks in \`NO_PROXY\` |
 

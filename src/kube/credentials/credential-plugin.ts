@@ -6,6 +6,7 @@ import { z } from "zod";
 import { bufferFromFileOrString } from "./client-library.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 import type { Kubeconfig } from "./kubeconfig.ts";
+import { allowedPlugin } from "./kuberc.ts";
 
 /** The file descriptors through which a plugin talks to the user. */
 export interface Terminal {
@@ -32,8 +33,8 @@ const answerSchema = z.object({
 });
 
 /**
- * Runs the `exec` plugin of a kubeconfig as kubectl does. The user sees what it writes to standard
- * error, such as a code to log in with.
+ * Runs the `exec` plugin of a kubeconfig as kubectl does, if the user's kuberc allows it. The user
+ * sees what it writes to standard error, such as a code to log in with.
  *
  * @throws ConfigurationError, which never contains the plugin's output
  * @example
@@ -53,6 +54,7 @@ export async function runPlugin(
     new ConfigurationError(
       `The credential plugin ${plugin.command} of the ${kubeconfig.where.user} ${why}`,
     );
+  const program = await allowedPlugin(plugin.command, options.env);
   if (plugin.interactiveMode === "Always" && !terminal.isInteractive)
     throw failed("needs a terminal (interactiveMode: Always): run this command in one.");
   const interactive = terminal.isInteractive && plugin.interactiveMode !== "Never";
@@ -72,7 +74,7 @@ export async function runPlugin(
   const output: Buffer[] = [];
   let end: unknown[];
   try {
-    const child = spawn(plugin.command, plugin.args ?? [], {
+    const child = spawn(program, plugin.args ?? [], {
       env,
       stdio: [interactive ? terminal.stdin : "ignore", "pipe", terminal.stderr],
     });

@@ -11,8 +11,8 @@ export interface LoadCredentialsOptions {
   /** A context in the kubeconfig; the current one if absent. */
   context?: string | undefined;
   /**
-   * The environment: KUBECONFIG, HOME, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT,
-   * HTTPS_PROXY, HTTP_PROXY and NO_PROXY are read.
+   * The environment: KUBECONFIG, KUBERC, KUBECTL_KUBERC, HOME, KUBERNETES_SERVICE_HOST,
+   * KUBERNETES_SERVICE_PORT, HTTPS_PROXY, HTTP_PROXY and NO_PROXY are read.
    */
   env: Readonly<Record<string, string | undefined>>;
   clock?: Clock;

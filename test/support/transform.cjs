@@ -7,8 +7,9 @@ const { applyMutant, editsOf } = require("./apply-mutant.cjs");
 const edits = JSON.parse(process.env.SEEDED_FAULT ?? "[]");
 
 module.exports = {
-  getCacheKey(source, path) {
-    const parts = [source, path, editsOf(edits, path), process.version];
+  getCacheKey(source, path, { instrument }) {
+    // jest adds its counters for coverage to the result, and caches both under this key
+    const parts = [source, path, instrument, editsOf(edits, path), process.version];
     return createHash("sha1").update(JSON.stringify(parts)).digest("hex");
   },
   process(original, path) {

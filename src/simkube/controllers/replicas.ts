@@ -115,21 +115,29 @@ export function reconcileDeployment(
   store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
 }
 
+/** How many Pods a Deployment may have beyond its replicas, and how many must be available. */
+function boundsOf({ spec }: Deployment): { readonly surge: number; readonly fewest: number } {
+  const wanted = spec?.replicas ?? 1;
+  if (spec?.strategy?.type === "Recreate") return { surge: 0, fewest: wanted };
+  const { maxSurge = "25%", maxUnavailable = "25%" } = spec?.strategy?.rollingUpdate ?? {};
+  const podsIn = (limit: number | string) =>
+    typeof limit === "number" ? limit : (Number.parseInt(limit, 10) * wanted) / 100;
+  const surge = Math.ceil(podsIn(maxSurge));
+  const unavailable = Math.floor(podsIn(maxUnavailable)) || Number(surge === 0);
+  return { surge, fewest: Math.max(0, wanted - unavailable) };
+}
+
 /**
  * The next sizes of the ReplicaSets in a rolling update. `old` starts with the oldest; Pods that
  * are not available go first.
  */
 function rollingStep(
-  { spec }: Deployment,
+  deployment: Deployment,
   current: ReplicaSet | undefined,
   old: readonly ReplicaSet[],
 ): { readonly newReplicas: number; readonly oldReplicas: readonly number[] } {
-  const wanted = spec?.replicas ?? 1;
-  const { maxSurge = "25%", maxUnavailable = "25%" } = spec?.strategy?.rollingUpdate ?? {};
-  const podsIn = (limit: number | string) =>
-    typeof limit === "number" ? limit : (Number.parseInt(limit, 10) * wanted) / 100;
-  const surge = Math.ceil(podsIn(maxSurge));
-  const fewest = wanted - (Math.floor(podsIn(maxUnavailable)) || Number(surge === 0));
+  const wanted = deployment.spec?.replicas ?? 1;
+  const { surge, fewest } = boundsOf(deployment);
   const availableIn = (set: ReplicaSet | undefined) =>
     Math.min(set?.spec.replicas ?? 0, set?.status?.availableReplicas ?? 0);
   const ofOld = old.reduce((sum, set) => sum + set.spec.replicas, 0);
@@ -196,7 +204,7 @@ function statusOf(
   const ready = sum((set) => set.status?.readyReplicas);
   const replicas = sum((set) => set.status?.replicas);
   const updated = sets[0]?.status?.replicas ?? 0;
-  const isAvailable = available >= wanted;
+  const isAvailable = available >= boundsOf(deployment).fewest;
   const before = deployment.status?.conditions?.find((c) => c.type === "Available");
   const changedAt =
     before?.status === (isAvailable ? "True" : "False")
@@ -222,7 +230,7 @@ function statusOf(
       },
       progressOf(
         deployment,
-        { hasOldPods: replicas > updated, isComplete: isAvailable && updated === wanted },
+        { hasOldPods: replicas > updated, isComplete: available >= wanted && updated === wanted },
         now,
       ),
       ...sets.flatMap((set) => set.status?.conditions ?? []).slice(0, 1),

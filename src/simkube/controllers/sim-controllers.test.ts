@@ -72,6 +72,30 @@ describe("the simulated controllers", () => {
     });
   });
 
+  test.each([
+    [{ type: "Recreate" }, "False"],
+    [{ type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }, "False"],
+    [{ type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } }, "True"],
+  ])("a Deployment with %j and two of three Pods has Available %s", async (strategy, status) => {
+    const term = {
+      topologyKey: "kubernetes.io/hostname",
+      labelSelector: { matchLabels: { app: "web" } },
+    };
+    const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+    const one = deployment({ affinity: { podAntiAffinity } });
+    const spec = one.spec && { ...one.spec, replicas: 3, strategy };
+    world.create(DeploymentKind, { ...one, ...(spec && { spec }) });
+    await clock.advance(5000);
+
+    expect(world.list(DeploymentKind)[0]?.status).toMatchObject({
+      availableReplicas: 2,
+      conditions: [
+        { type: "Available", status },
+        { type: "Progressing", reason: "ReplicaSetUpdated" },
+      ],
+    });
+  });
+
   test("a Pod stays Pending until it gets its image, and counts no restart", async () => {
     plan = { type: "noImage", message: "pull access denied" };
     world.create(DeploymentKind, deployment());

@@ -47,6 +47,8 @@ export interface DaemonParts {
    * additional Pod needs room.
    */
   readonly startsFirst?: boolean;
+  /** How many of these Pods keep serving while old ones stop first; all but one if absent. */
+  readonly fewestServing?: number | undefined;
   /** Seconds for which a new Pod must be ready before the next old one stops; 0 if absent. */
   readonly minReadySeconds?: number | undefined;
   /** Labels of the Deployment and its Pods. */
@@ -87,14 +89,13 @@ export interface DaemonParts {
   readonly volumes: readonly Volume[];
 }
 
-const stopFirst = {
-  type: "RollingUpdate",
-  rollingUpdate: { maxSurge: 0, maxUnavailable: 1 },
-} as const;
-const startFirst = {
-  type: "RollingUpdate",
-  rollingUpdate: { maxSurge: 1, maxUnavailable: 0 },
-} as const;
+/** The strategy of a Deployment with `instances`. */
+function rollingStrategy({ instances = 1, startsFirst, fewestServing = instances }: DaemonParts) {
+  const rollingUpdate = startsFirst
+    ? { maxSurge: 1, maxUnavailable: 0 }
+    : { maxSurge: 0, maxUnavailable: Math.max(1, instances - fewestServing) };
+  return { type: "RollingUpdate", rollingUpdate };
+}
 
 /**
  * A daemon's Deployment: one Pod with one container, which never runs at the same time as its
@@ -132,7 +133,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
       strategy: { type: "Recreate" },
       ...(parts.instances === undefined
         ? {}
-        : { replicas: parts.instances, strategy: parts.startsFirst ? startFirst : stopFirst }),
+        : { replicas: parts.instances, strategy: rollingStrategy(parts) }),
       ...(parts.minReadySeconds === undefined ? {} : { minReadySeconds: parts.minReadySeconds }),
       revisionHistoryLimit: 3,
       selector: {

@@ -123,6 +123,7 @@ export function rgwDeployment(
     image,
     instances: instancesOf(store),
     startsFirst: inputs.replacement?.startsFirst !== false && !hasClaim,
+    fewestServing: inputs.replacement?.fewestServing,
     minReadySeconds: inputs.replacement?.overlapSeconds,
     labels: labelsOf(context, id),
     podLabels: hostNetwork ? onHostsLabel : {},

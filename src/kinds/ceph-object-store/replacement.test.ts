@@ -1,4 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
+import { cordon } from "../../../test/support/drain-node.ts";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { stored } from "../../../test/support/stored.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
@@ -9,7 +10,7 @@ import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { selects } from "../../daemons/pod/label-selector.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { Deployment, Pod, Secret, Service } from "../../kube/index.ts";
-import { makeCertificate } from "../../simkube/index.ts";
+import { makeCertificate, typedStore } from "../../simkube/index.ts";
 import { replacementOf } from "./replacement.ts";
 
 const rgws = keyOf("rook-ceph-rgw-it-a");
@@ -72,6 +73,30 @@ async function scene(gateway: NonNullable<CephObjectStore["spec"]["gateway"]>) {
   };
 }
 
+/** Cordons these nodes, and deletes their RGWs. */
+async function takeAway(world: TestWorld, nodes: readonly string[]): Promise<void> {
+  for (const node of nodes) cordon(typedStore(world.sim.store), node, true);
+  for (const { metadata, spec } of await world.kube.list(Pod, { labels: { rgw: "it" } }))
+    if (nodes.includes(spec?.nodeName ?? "")) await world.kube.delete(Pod, keyOf(metadata.name));
+  await world.clock.advance(600_000);
+}
+
+/** More than half of a node's memory. */
+const resources = { requests: { memory: "20Gi" } };
+
+/** Gives each node a Pod of another namespace that requests `resources`. */
+async function useMemoryOfNodes(world: TestWorld): Promise<void> {
+  for (const nodeName of ["node1", "node2", "node3"]) {
+    const spec = { nodeName, containers: [{ name: "app", image: "app", resources }] };
+    await world.kube.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { namespace: "default", name: nodeName },
+      spec,
+    });
+  }
+}
+
 const beside = (...pods: Pod[]) => ({ now: 0, nodes: [], pods: pods.map(stored) });
 const isChanged = ({ metadata }: Pod) => metadata.annotations?.["changed"] === "true";
 
@@ -98,6 +123,64 @@ describe("the RGWs of a store", () => {
       maxSurge: 1,
       maxUnavailable: 0,
     });
+  });
+
+  test.each([
+    ["two that serve, of which one keeps serving", 3, ["node3"], 1],
+    ["two that serve, beside two without a node", 4, ["node3"], 1],
+    ["three that serve, one at a time", 4, [], 2],
+    ["the only one that serves, in its place", 3, ["node2", "node3"], 0],
+  ])("are replaced although another has no node: %s", async (_, instances, away, fewest) => {
+    const { world, pods, edit, watch, deployment } = await scene({
+      port: 80,
+      instances,
+      hostNetwork: true,
+    });
+    await takeAway(world, away);
+    await edit();
+
+    const seen = await watch(40);
+
+    expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(fewest);
+    expect((await pods()).filter(isReady).map(isChanged)).toEqual(
+      Array.from({ length: 3 - away.length }, () => true),
+    );
+    expect((await deployment())?.spec?.strategy?.rollingUpdate?.maxUnavailable).toBe(0);
+  });
+
+  test.each([
+    ["one of two", ["node3"]],
+    ["the only one", ["node2", "node3"]],
+  ])("keep %s serving beside one without a node, if no successor gets room", async (_, away) => {
+    const { world, watch } = await scene({ port: 80, instances: 3, hostNetwork: true });
+    await takeAway(world, away);
+    await useMemoryOfNodes(world);
+    await world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { resources } } });
+
+    const seen = await watch(40);
+
+    expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(1);
+  });
+
+  test("lose only one to successors that get no room", async () => {
+    const { world, watch } = await scene({ port: 80, instances: 3, hostNetwork: true });
+    await useMemoryOfNodes(world);
+    await world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { resources } } });
+
+    const seen = await watch(40);
+
+    expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(2);
+  });
+
+  test("keep serving on a cordoned node, although another has no node", async () => {
+    const { world, edit, watch } = await scene({ port: 80, instances: 3, hostNetwork: true });
+    await takeAway(world, ["node3"]);
+    cordon(typedStore(world.sim.store), "node2", true);
+    await edit();
+
+    const seen = await watch(40);
+
+    expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(2);
   });
 
   test("of Rook leave the Service when a successor is ready, and run on for their clients", async () => {
@@ -177,16 +260,7 @@ describe("the RGWs of a store", () => {
 
   test("keep the only one running if its successor asks for memory that other namespaces use", async () => {
     const { world, pods, watch } = await scene({ port: 80 });
-    const resources = { requests: { memory: "20Gi" } };
-    for (const nodeName of ["node1", "node2", "node3"]) {
-      const spec = { nodeName, containers: [{ name: "app", image: "app", resources }] };
-      await world.kube.create(Pod, {
-        apiVersion: "v1",
-        kind: "Pod",
-        metadata: { namespace: "default", name: nodeName },
-        spec,
-      });
-    }
+    await useMemoryOfNodes(world);
     await world.kube.mergePatch(CephObjectStore, keyOf("it"), { spec: { gateway: { resources } } });
 
     const seen = await watch();

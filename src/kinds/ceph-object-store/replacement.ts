@@ -15,6 +15,8 @@ import {
 export interface Replacement {
   /** Whether a new RGW is ready before an old one stops. */
   readonly startsFirst: boolean;
+  /** How many RGWs keep serving while old ones stop first; undefined for all but one. */
+  readonly fewestServing?: number | undefined;
   /**
    * Seconds for which an old RGW stays after its successor is ready; undefined if it stays long
    * enough by itself.
@@ -51,6 +53,7 @@ export function replacementOf(
   const hasAbrupt = pods.some((pod) => isReady(pod) && !drains(pod.spec));
   return {
     startsFirst: startsFirst(deployment, pods, around),
+    fewestServing: fewestServing(deployment, pods, around),
     overlapSeconds: hasAbrupt ? drainSeconds : undefined,
     successors: hasAbrupt ? successorsOf(deployment, pods, around.now) : undefined,
   };
@@ -91,15 +94,66 @@ const drains = (spec: PodSpec | undefined): boolean =>
 
 function startsFirst(deployment: Deployment, pods: readonly Pod[], around: Surroundings): boolean {
   if (hasOnlyNewPods(deployment)) return true;
-  const { metadata, spec, status } = deployment;
   // a roll-out that has found no room once would find none for its other Pods
-  if (spec?.strategy?.rollingUpdate?.maxSurge === 0) return false;
-  // an outdated status does not say whether there are old Pods, and each change of the strategy
-  // would cause the next
-  const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
-  if (!isObserved || !lacksRoom(deployment, pods)) return true;
+  if (stopsFirst(deployment)) return false;
+  if (!isObserved(deployment) || !lacksRoom(deployment, pods)) return true;
   const [last, another] = pods.filter(isReady);
   return last !== undefined && another === undefined && !makesRoom(last, deployment, around);
+}
+
+const stopsFirst = ({ spec }: Deployment): boolean => spec?.strategy?.rollingUpdate?.maxSurge === 0;
+
+/**
+ * An outdated status does not say whether there are old Pods, and each change of the strategy would
+ * cause the next.
+ */
+const isObserved = ({ metadata, status }: Deployment): boolean =>
+  (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+
+/**
+ * Kubernetes counts a Pod without a node against `maxUnavailable`, and then replaces no other. So
+ * the roll-out may take one of the RGWs that have a node, by these rules:
+ *
+ * 1. The allowance lasts until the roll-out ends.
+ * 2. It does not grow for a successor that has not got the place of its predecessor. Otherwise a
+ *    Pod that fits nowhere would stop one RGW after the other.
+ * 3. Kubernetes chooses which RGW stops, so the place of each must suit a successor.
+ * 4. The only RGW stops only for a successor that needs no more than it has.
+ */
+function fewestServing(
+  deployment: Deployment,
+  pods: readonly Pod[],
+  around: Surroundings,
+): number | undefined {
+  if (hasOnlyNewPods(deployment)) return undefined;
+  const { replicas = 1, strategy } = deployment.spec ?? {};
+  const allowed = Number(strategy?.rollingUpdate?.maxUnavailable ?? 0);
+  const present = allowed > 1 ? Math.max(0, replicas - allowed) : undefined;
+  if (!isObserved(deployment) || !lacksRoom(deployment, pods)) return present;
+  if (stopsFirst(deployment) && hasFreeNode(deployment, around)) return present;
+  const placed = pods.filter(
+    (pod) => pod.spec?.nodeName && pod.metadata.deletionTimestamp === undefined && !hasEnded(pod),
+  );
+  const suitsSuccessor = placed.length === 1 ? makesRoom : mayGiveWay;
+  if (!placed.every((pod) => suitsSuccessor(pod, deployment, around))) return present;
+  const isAnyWithoutNode = placed.length > 0 && placed.length < replicas;
+  return isAnyWithoutNode ? Math.min(present ?? replicas, placed.length - 1) : present;
+}
+
+/** Whether a node would take a further Pod of the Deployment, as far as the operator can tell. */
+function hasFreeNode(deployment: Deployment, { nodes, pods }: Surroundings): boolean {
+  const fit = podFit(namespaceOf(deployment), nodes, pods);
+  const template = deployment.spec?.template ?? {};
+  return nodes.some((node) => fit({ template }, node) === undefined);
+}
+
+/** Whether the node of `old` would be free for a new Pod, once only `old` has stopped. */
+function mayGiveWay(old: Pod, deployment: Deployment, { nodes, pods }: Surroundings): boolean {
+  const node = nodes.find((each) => each.metadata.name === old.spec?.nodeName);
+  const others = pods.filter((each) => each !== old);
+  const fit = podFit(namespaceOf(old), nodes, others);
+  const template = deployment.spec?.template ?? {};
+  return node !== undefined && fit({ template }, node) === undefined;
 }
 
 /**

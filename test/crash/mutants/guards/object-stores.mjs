@@ -297,4 +297,22 @@ export const mutants = [
     test: "src/kinds/ceph-object-store/replacement.test.ts",
     named: "keep the only one running",
   },
+  {
+    name: "rgws-stop-one-after-another",
+    what: "each successor without a node costs a further RGW",
+    file: "src/kinds/ceph-object-store/replacement.ts",
+    find: "stopsFirst(deployment) && hasFreeNode(deployment, around)",
+    put: "false",
+    test: "src/kinds/ceph-object-store/replacement.test.ts",
+    named: "lose only one",
+  },
+  {
+    name: "rgw-stops-on-a-cordoned-node",
+    what: "an RGW stops although its node would not take its successor",
+    file: "src/kinds/ceph-object-store/replacement.ts",
+    find: "!placed.every((pod) => suitsSuccessor(pod, deployment, around))",
+    put: "false",
+    test: "src/kinds/ceph-object-store/replacement.test.ts",
+    named: "on a cordoned node",
+  },
 ];

@@ -1,8 +1,8 @@
 import { type Clock, type IpFamily, Namespace, Node, type ObjectKey, Pod } from "../kube/index.ts";
 import {
+  createAllSimFaults,
   createKubeStore,
   createSimControllers,
-  createSimFaults,
   disksAnnotation,
   type KubeStore,
   type KubeStoreState,
@@ -121,7 +121,7 @@ export function createSimCluster(options: SimClusterOptions): SimCluster {
     ...(readyMs === undefined ? {} : { readyMs }),
     ...(exportersSince === undefined ? {} : { exportersSince }),
   });
-  const faults = createSimFaults();
+  const faults = createAllSimFaults();
   const controllers = createSimControllers({ store, clock, behaviour, faults, timing });
   const typed = typedStore(store);
   if (from === undefined) makeNodes(typed, options);

@@ -42,7 +42,7 @@ export {
   type SimControllers,
   type SimControllersOptions,
 } from "./controllers/sim-controllers.ts";
-export { createSimFaults, type SimFaults } from "./controllers/sim-faults.ts";
+export { createAllSimFaults, createSimFaults, type SimFaults } from "./controllers/sim-faults.ts";
 export { ServiceAccount, type TypedStore, typedStore } from "./controllers/sim-kinds.ts";
 export { type ApiServer, type ApiServerOptions, startApiServer } from "./http/api-server.ts";
 export { type Certificate, makeCertificate } from "./http/certificate.ts";

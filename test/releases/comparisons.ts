@@ -23,6 +23,9 @@ const otherArguments: Readonly<Record<string, string>> = {
   CrdParts: "<never>",
   KubeType: '<"PodSpec">',
   kubeSchema: '<"PodSpec">',
+  StepOutcome: '<"Reason">',
+  StepResult: '<Sample, "Reason">',
+  StepRunner: '<"Reason">',
 };
 
 const serviceAndFaults = ["Sample", "crashtestThen.AnyFaultKind"];
@@ -45,7 +48,8 @@ function argumentsOf(name: string, parameters = 0): string {
 /**
  * A program that compiles only if today's package can replace the release whose declarations are in
  * the folder `types`. Each value must fit its former type. Each type must fit both ways, because
- * programs read the library's objects and also write their own, such as fakes.
+ * programs read the library's objects and also write their own, such as fakes. So must the result
+ * of each function, because a variable or a parameter can take its type from a call.
  */
 export function comparisonsOf(types: string): string {
   const lines = globSync("*/index.d.ts", { cwd: types }).flatMap((index) => {
@@ -56,7 +60,7 @@ export function comparisonsOf(types: string): string {
       const now = `${subpath}Now.${name}`;
       const ofValue = otherArguments[name] ?? "";
       return [
-        ...(isValue ? [`fits<typeof ${then}${ofValue}>(value<typeof ${now}${ofValue}>());`] : []),
+        ...(isValue ? compareValues(`typeof ${then}${ofValue}`, `typeof ${now}${ofValue}`) : []),
         ...(parameters === undefined
           ? []
           : [
@@ -74,10 +78,16 @@ export function comparisonsOf(types: string): string {
   return [
     "declare function fits<T>(value: T): void;",
     "declare function value<T>(): T;",
+    "type Result<T> = T extends (...given: never) => infer R ? R : unknown;",
     sample,
     ...lines,
   ].join("\n");
 }
+
+const compareValues = (then: string, now: string): string[] => [
+  `fits<${then}>(value<${now}>());`,
+  `fits<Result<${now}>>(value<Result<${then}>>());`,
+];
 
 interface Export {
   readonly name: string;

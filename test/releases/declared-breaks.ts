@@ -12,6 +12,11 @@ const anyOperator: DeclaredBreak = {
   find: "readonly LabelExpression[]",
   put: 'readonly (Omit<LabelExpression, "operator"> & { readonly operator: string })[]',
 };
+// programs of later releases use members of the result, such as `startOperator`, that a Testbed lacks
+const createdTestbed: DeclaredBreak = {
+  find: "(options: TestbedOptions): Testbed<Command>;",
+  put: '(options: TestbedOptions): Testbed<Command> & ReturnType<typeof import("jackdaw/crashtest").createTestbed<Command>>;',
+};
 
 /**
  * Where today's types cannot fit those of a release, mostly because another release contradicts it.
@@ -29,6 +34,7 @@ export const declaredBreaks: Readonly<Record<string, readonly DeclaredBreak[]>> 
     gains("Testbed<Command>", "readonly runFor: (ms: number) => Promise<void>;"),
     // programs of the next release give a selector the plain strings of a spec
     anyOperator,
+    createdTestbed,
   ],
   e61fbb3d: [
     // programs of the former release rely on the four operators; a selector still takes any
@@ -39,5 +45,21 @@ export const declaredBreaks: Readonly<Record<string, readonly DeclaredBreak[]>> 
       find: "? Wire<U>[] :",
       put: "? Wire<U>[] : T extends readonly unknown[] ? { [K in keyof T]: Wire<T[K]> } :",
     },
+    createdTestbed,
+  ],
+  "8ededc89": [
+    // programs of all former releases give a SimFaults to what has the type of this result
+    { find: "createSimFaults(): Required<SimFaults>", put: "createSimFaults(): SimFaults" },
   ],
 };
+
+/**
+ * The lines of a release's `simulation.txt` that differ today. Only the behaviour of the real
+ * Kubernetes justifies such a change, and the changelog must declare it.
+ */
+export const changedFields: readonly RegExp[] = [
+  // a kubelet sorts the statuses of containers by their names
+  /^Pod\/web\.status\.containerStatuses\.\d\.(name|image) /,
+  // the API server returns each quantity as a text
+  /\.resources\.limits\.cpu = 1$/,
+];

@@ -42,13 +42,18 @@ function format(thousandths: number, name: string): string {
   return `${amount / 1024 ** (index + 1)}${units[index] ?? ""}`;
 }
 
-/** The status that the quota controller writes; `pods` are those of the quota's namespace. */
+/**
+ * The status that the quota controller writes; `pods` are those of the quota's namespace. The use of
+ * a limit that is not simulated stays as a test has set it.
+ */
 export function quotaStatus(
   quota: ResourceQuota,
   pods: readonly Pod[],
 ): NonNullable<ResourceQuota["status"]> {
   const used = limitsOf(quota).map(([name]) => [name, format(sumOf(pods, name), name)] as const);
-  return { hard: quota.spec?.hard ?? {}, used: Object.fromEntries(used) };
+  const hard = quota.spec?.hard ?? {};
+  const former = Object.entries(quota.status?.used ?? {}).filter(([name]) => name in hard);
+  return { hard, used: Object.fromEntries([...former, ...used]) };
 }
 
 /** Why a quota forbids a new Pod beside the `others`; undefined if it allows it. */

@@ -24,7 +24,12 @@ export interface SimFaults {
 }
 
 /** Creates a cluster without faults. */
-export function createSimFaults(): Required<SimFaults> {
+export function createSimFaults(): SimFaults {
+  return createAllSimFaults();
+}
+
+/** The same, with a type in which no member is optional. */
+export function createAllSimFaults(): Required<SimFaults> {
   const plans = new Set<(pod: Pod, node: Node) => PodPlan | undefined>();
   const refusals = new Set<(pod: Pod) => string | undefined>();
   const mutations = new Set<(pod: Pod) => Pod>();

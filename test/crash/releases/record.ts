@@ -8,6 +8,7 @@ import { pack, programsOf, writeTypes } from "../../releases/library.ts";
 import { offersOf } from "../../releases/offers.ts";
 import { addOffers, offersFile, readOffers, writeOffers } from "../../releases/recorded-offers.ts";
 import { releases, releasesFile } from "../../releases/releases.ts";
+import { hasSceneParts, playScene, simulationRecordOf } from "../../releases/simulation.ts";
 import { recordClusters } from "./record-clusters.ts";
 import { writeClusters } from "./recorded-cluster.ts";
 
@@ -53,6 +54,8 @@ async function recordRelease(commit: string, file: string | undefined): Promise<
     for (const [name, code] of exampleTests(tree)) write(`test/releases/${commit}/${name}`, code);
     const library = pack(new Map([...writeTypes(tree, tree), ...programsOf(tree)]));
     if (library !== "") write(`test/releases/${commit}/library.txt`, library);
+    // older releases lack parts of the simulation that the scene uses
+    if (hasSceneParts(tree)) write(simulationRecordOf(commit), await playScene(tree));
     const backup = await backupOfCheckout(tree);
     if (backup !== undefined) write(`test/releases/${commit}/backup.age`, backup);
   });

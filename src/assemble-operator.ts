@@ -3,6 +3,7 @@ import type { CephConnector } from "./ceph/ceph.ts";
 import { createLane } from "./ceph/lane.ts";
 import { relayConfig } from "./csi/configure/config-relay.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
+import { names } from "./daemons/names.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
 import {
@@ -33,7 +34,7 @@ import {
 } from "./runtime/index.ts";
 
 /** The name of the Lease, and the source of events. */
-const name = "rook-ceph-operator";
+const name = names.operator;
 
 /**
  * Milliseconds for which changes are batched. Users do not notice the delay, and it covers most

@@ -45,7 +45,7 @@ export function daemonLabels(input: {
     "app.kubernetes.io/part-of": asLabelValue(input.clusterName),
     "app.kubernetes.io/managed-by": "rook-ceph-operator",
     "app.kubernetes.io/created-by": "rook-ceph-operator",
-    "rook.io/operator-namespace": input.operatorNamespace,
+    [operatorNamespaceLabel]: input.operatorNamespace,
   };
 }
 
@@ -56,6 +56,9 @@ export function daemonLabels(input: {
 function asLabelValue(name: string): string {
   return isLabelValue(name) ? name : createHash("sha256").update(name).digest("hex").slice(0, 32);
 }
+
+/** On daemons: the namespace of the operator that has written them. */
+export const operatorNamespaceLabel = "rook.io/operator-namespace";
 
 /** On Jobs: the node that they work on. */
 export const nodeLabel = "ceph.rook.io/node";

@@ -25,6 +25,8 @@ export const names = {
   shutdown: "jackdaw-shutdown",
   /** ConfigMap: the dead nodes that the operator has fenced, each under its name. */
   fences: "jackdaw-fences",
+  /** The operator's Deployment and its Lease, in the operator's namespace. */
+  operator: "rook-ceph-operator",
 } as const;
 
 /** Values of the label `app` that several kinds use. */

@@ -31,6 +31,7 @@ export interface ChildParts<T extends ManagedObject, R extends string = string>
       | "takesTurns"
       | "traits"
       | "withoutEffect"
+      | "findClusterNamespace"
       | "work"
       | "gone"
     > {
@@ -88,6 +89,7 @@ export function defineChildKind<T extends ManagedObject, R extends string>(
       ...(child.moreWithoutEffect?.(object) ?? []),
       ...fieldsWithoutEffect(object.spec, fieldTable(kind.kind, object.spec)),
     ],
+    findClusterNamespace: (_kube, object) => Promise.resolve(child.clusterNamespace?.(object)),
     work: (holding) => workOnChild(child, holding),
   };
 }

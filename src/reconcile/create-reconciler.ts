@@ -1,3 +1,5 @@
+import { CephCluster } from "../api/ceph-cluster/ceph-cluster.ts";
+import { unlessKubeError } from "../api/if-installed.ts";
 import { isKubeError, type Kind, missingRight, type Stored } from "../kube/index.ts";
 import {
   addFinalizer,
@@ -9,6 +11,7 @@ import {
   summarizeSteps,
 } from "../runtime/index.ts";
 import { whyLeftAlone } from "./cluster/left-alone.ts";
+import { explainOtherOperator, otherOperatorOf } from "./cluster/other-operator.ts";
 import { finalizerOf, hasFinalizer, heldByOthers } from "./deletion/finalizer.ts";
 import type { OperatorDependencies } from "./dependencies.ts";
 import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-definition.ts";
@@ -29,6 +32,7 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
   kind: KindDefinition<T, Own>,
   deps: OperatorDependencies,
 ): Reconciler {
+  const belongsToAnother = createOwnerCheck(kind, deps);
   return {
     async reconcile(request, signal) {
       const object = await deps.kube.get(kind.kind, request);
@@ -36,6 +40,8 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         await kind.gone?.(deps, request);
         return {};
       }
+      // the status belongs to the other operator too, so this comes before all that writes one
+      if (await belongsToAnother(object)) return { requeueAfterMs: recheck.refusal };
       const fail = async (error: unknown): Promise<never> => {
         if (leavesUnchecked(error, signal)) await withdrawHealth(deps, kind.kind, request);
         throw error;
@@ -67,6 +73,34 @@ export function createReconciler<T extends ManagedObject, Own extends string = n
         return {};
       }
     },
+  };
+}
+
+/**
+ * Returns the function that says whether another operator runs an object's cluster. The log says so
+ * once for each CephCluster, and not in each pass.
+ */
+function createOwnerCheck<T extends ManagedObject, Own extends string>(
+  kind: KindDefinition<T, Own>,
+  deps: OperatorDependencies,
+): (object: Stored<T>) => Promise<boolean> {
+  const logged = new Map<string, string>();
+  return async (object) => {
+    const found = await unlessKubeError(
+      Promise.resolve(kind.findClusterNamespace?.(deps.kube, object)),
+      "forbidden",
+    );
+    const namespace = found ?? object.metadata.namespace;
+    const other = await otherOperatorOf(deps, namespace);
+    if (other === undefined) {
+      logged.delete(namespace);
+      return false;
+    }
+    if (kind.kind.kind === CephCluster.kind && logged.get(namespace) !== other) {
+      deps.log.warn(explainOtherOperator(other), { namespace, name: object.metadata.name });
+      logged.set(namespace, other);
+    }
+    return true;
   };
 }
 

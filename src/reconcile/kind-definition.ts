@@ -191,6 +191,11 @@ export interface KindDefinition<
   readonly traits: StatusTraits<T, Own>;
   /** Paths of fields that are set and have no effect. */
   withoutEffect(object: T): readonly string[];
+  /**
+   * The namespace of the CephCluster to which an object belongs. It is the object's own if this
+   * function is missing or returns undefined.
+   */
+  findClusterNamespace?(kube: StoredReader, object: T): Promise<string | undefined>;
   /** Runs one pass. Idempotent. Throws the errors of Ceph and Kubernetes. */
   work(holding: Holding<T>): Promise<Worked<T, Own>>;
   /** Called when the object no longer exists. */

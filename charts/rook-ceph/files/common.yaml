@@ -59,6 +59,11 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+  # whether an operator of another namespace runs a cluster
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [rook-ceph-operator]
+    verbs: [get]
   # patch: the finalizer
   - apiGroups: [ceph.rook.io]
     resources: [cephclusters]

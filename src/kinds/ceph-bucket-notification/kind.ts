@@ -38,7 +38,7 @@ const child = defineChildKind<CephBucketNotification, NotificationReason>({
 });
 
 /** CephBucketNotification: which events of the buckets of labelled claims go to a topic. */
-export const notificationKind: Readonly<typeof child> = { ...child, work };
+export const notificationKind: Readonly<typeof child> = { ...child, findClusterNamespace, work };
 
 /** The object names no CephCluster: its topic does. */
 async function work(

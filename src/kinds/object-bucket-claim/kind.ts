@@ -61,6 +61,10 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
     }),
   },
   withoutEffect: unknownFields,
+  findClusterNamespace: async (kube, claim) => {
+    const source = await sourceOf(kube, claim);
+    return source === "foreign" || "type" in source ? undefined : source.store.namespace;
+  },
   work: workOnClaim,
 };
 

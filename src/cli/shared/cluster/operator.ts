@@ -1,7 +1,9 @@
 // Where the operator of a cluster is. rules/operator.ts judges what is found here.
 
 import { unlessKubeError } from "../../../api/if-installed.ts";
-import { isMonDeployment } from "../../../daemons/known-mons.ts";
+import { operatorNamespaceLabel } from "../../../daemons/labels.ts";
+import { names } from "../../../daemons/names.ts";
+import { operatorNamespaceOfMons } from "../../../daemons/operator-namespace.ts";
 import {
   Deployment,
   type KubeReader,
@@ -14,7 +16,7 @@ import type { Fact } from "./fact.ts";
 import { type Look, read, readFact } from "./look.ts";
 
 /** The name of the operator's Deployment and Lease, and its label `app`; Rook's is the same. */
-export const operatorName = "rook-ceph-operator";
+export const operatorName = names.operator;
 
 /** Rook's Deployment has the same name and arguments, but no probe. */
 export function isJackdaw({ spec }: Deployment): boolean {
@@ -46,12 +48,11 @@ export function listOperators(
 
 /**
  * The namespace that both operators write on the Deployments of their daemons; undefined if none
- * has it. The mons count first.
+ * has it. The oldest mon counts first.
  */
 export function operatorNamespaceOf(daemons: readonly Stored<Deployment>[]): string | undefined {
-  return [...daemons.filter(isMonDeployment), ...daemons]
-    .map(({ metadata }) => metadata.labels?.["rook.io/operator-namespace"])
-    .find((label) => label !== undefined);
+  const named = daemons.map(({ metadata }) => metadata.labels?.[operatorNamespaceLabel]);
+  return operatorNamespaceOfMons(daemons) ?? named.find((label) => label !== undefined);
 }
 
 /**

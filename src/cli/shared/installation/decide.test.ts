@@ -27,6 +27,7 @@ import {
   ValidatingAdmissionPolicyBinding,
 } from "../../../kube/index.ts";
 import { namespaceObjects } from "../../../rights.ts";
+import { leaseHeldBy } from "../../../runtime/election/lease-record.ts";
 import {
   createKubeStore,
   newNode,
@@ -160,6 +161,44 @@ describe("the check of an installation", () => {
     });
 
     expect((await observe()).namespace).toBe("second");
+  });
+
+  test("warns of two operators that watch one namespace, until each watches its own", async () => {
+    const { store, observe } = await kubernetes();
+    const rivals = async () =>
+      problemsOf(await observe()).filter((line) => line.includes("both watch"));
+    const restrict = (home: string) =>
+      store.create(ConfigMap, {
+        apiVersion: "v1",
+        kind: "ConfigMap",
+        metadata: { namespace: home, name: "rook-ceph-operator-config" },
+        data: { ROOK_CURRENT_NAMESPACE_ONLY: "true" },
+      });
+    for (const home of ["first", "second"])
+      store.create(Deployment, {
+        ...operator,
+        metadata: { ...operator.metadata, namespace: home },
+      });
+
+    expect(await rivals()).toEqual([
+      expect.stringContaining("namespaces first and second both watch all namespaces"),
+    ]);
+    restrict("first");
+    expect(await rivals()).toEqual([expect.stringContaining("both watch namespace first")]);
+    restrict("second");
+    expect(await rivals()).toEqual([]);
+  });
+
+  test("warns of an operator outside Kubernetes that has the Lease of another namespace", async () => {
+    const { store, observe, install } = await kubernetes();
+    await install();
+    const metadata = { namespace: "default", name: "rook-ceph-operator" };
+    const timing = { identity: "laptop_1", leaseDurationMs: 15_000 };
+    store.create(Lease, leaseHeldBy({ metadata }, timing, systemClock.now()));
+
+    expect(problemsOf(await observe())).toEqual([
+      expect.stringContaining("rook-ceph and default (outside Kubernetes) may both watch"),
+    ]);
   });
 
   test("fails for a Rook that runs, and for an old Kubernetes", async () => {

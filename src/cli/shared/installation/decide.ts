@@ -25,6 +25,7 @@ import { oldKernelsAmong, plannedMounts } from "../rules/kernels.ts";
 import { helpToInstall, operatorDown, operatorStanding } from "../rules/operator.ts";
 import { explainLackOfRoom, explainRoom, explainShortage } from "./explain-room.ts";
 import type { Installation } from "./observe.ts";
+import { explainRivals, rivalsAmong } from "./rivals.ts";
 import { roomFor, shortagesOf } from "./room.ts";
 import type { Sizes } from "./sizes.ts";
 
@@ -234,7 +235,8 @@ function operator(seen: Installation): readonly Verdict[] {
   const verdicts = need(operators)
     .filter(isJackdaw)
     .map((each) => stateOfOperator(seen, each));
-  if (verdicts.length > 0) return verdicts;
+  const rivals = rivalsAmong(seen.watchers).map((pair) => warning(explainRivals(pair)));
+  if (verdicts.length + rivals.length > 0) return [...verdicts, ...rivals];
   const standing = operatorStanding(undefined, seen.leader);
   if (standing === "outside") return [ok(`${runsOutside}; ${explainBuild(seen.leader)}`)];
   const isNeeded = need(operators).length === 0 && need(clusters).length > 0;

@@ -36,6 +36,7 @@ import { type Leader, leaderIn } from "../cluster/operator-lease.ts";
 import { type DroppedFields, droppedFields } from "../compatibility/newer-rook.ts";
 import { ownCrds } from "../compatibility/own-crds.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
+import { observeWatchers, type Watcher } from "./rivals.ts";
 import { type Sizes, sizesOf } from "./sizes.ts";
 
 /** Whether a namespace admits Pods with access to their node. */
@@ -68,6 +69,8 @@ export interface Installation {
   readonly csiManifest: string;
   /** Jackdaw's and Rook's, in all namespaces. */
   readonly operators: Fact<readonly Stored<Deployment>[]>;
+  /** Jackdaw's operators that are meant to run, with what they watch. */
+  readonly watchers: readonly Watcher[];
   /** The operator that holds the Lease in `namespace`. */
   readonly leader: Fact<Leader>;
   readonly crds: Fact<
@@ -187,6 +190,7 @@ export async function observeInstallation(
     sizes: sizesOf(manifests),
     csiManifest: manifests.csi,
     operators,
+    watchers: await observeWatchers(kube, clock, known(operators) ?? []),
     leader: await see(leaderIn(kube, namespace, clock)),
     crds,
     dropped,

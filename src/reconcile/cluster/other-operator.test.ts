@@ -1,0 +1,133 @@
+import { describe, expect, test } from "@jest/globals";
+import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
+import { createSettledWorld } from "../../../test/support/test-world.ts";
+import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
+import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
+import { operatorNamespaceLabel } from "../../daemons/labels.ts";
+import { names } from "../../daemons/names.ts";
+import { operatorKinds } from "../../kinds/index.ts";
+import { Deployment, KubeError, Lease, silentLogger } from "../../kube/index.ts";
+import { leaseHeldBy, releasedLease } from "../../runtime/election/lease-record.ts";
+import { makeNamespace } from "../../simceph/sim-cluster.ts";
+import { typedStore } from "../../simkube/index.ts";
+import { createReconciler } from "../create-reconciler.ts";
+import type { OperatorDependencies } from "../dependencies.ts";
+import { otherOperatorOf } from "./other-operator.ts";
+
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+
+/** A cluster of the operator in rook-ceph, and a second operator in the namespace `other`. */
+async function twoOperators() {
+  const world = await createSettledWorld({ devices });
+  const { kube, clock } = world;
+  makeNamespace(typedStore(world.sim.store), "other");
+  const warnings: string[] = [];
+  const log = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const first = world.dependencies;
+  const second = { ...first, operatorNamespace: "other", log };
+  const reconcilers = operatorKinds.map((each) => [each, createReconciler(each, second)] as const);
+  const timing = { identity: "a", leaseDurationMs: 15_000 };
+  return {
+    world,
+    first,
+    second,
+    warnings,
+    /** One pass of the second operator over each object. */
+    passOfSecond: async () => {
+      for (const [{ kind }, reconciler] of reconcilers)
+        for (const { metadata } of await kube.list(kind)) {
+          const request = { namespace: metadata.namespace, name: metadata.name };
+          await reconciler.reconcile(request, new AbortController().signal);
+        }
+    },
+    takeLease: (namespace: string) => {
+      const metadata = { namespace, name: names.operator };
+      return kube.create(Lease, leaseHeldBy({ metadata }, timing, clock.now()));
+    },
+    label: (mon: string, namespace: string) => {
+      const metadata = { labels: { [operatorNamespaceLabel]: namespace } };
+      return kube.mergePatch(Deployment, keyOf(`rook-ceph-mon-${mon}`), { metadata });
+    },
+  };
+}
+
+const yieldsTo = (deps: OperatorDependencies) => otherOperatorOf(deps, "rook-ceph");
+
+describe("an operator of another namespace", () => {
+  test("writes nothing while the cluster's own holds its Lease, and says why once", async () => {
+    const { world, passOfSecond, takeLease, warnings } = await twoOperators();
+    const { kube } = world;
+    await takeLease("rook-ceph");
+    await kube.create(CephBlockPool, objectOf(CephBlockPool, "new", { replicated: { size: 3 } }));
+    // these two objects are in another namespace than their cluster
+    const metadata = { namespace: "other", name: "app" };
+    const user = objectOf(CephObjectStoreUser, "app", {
+      store: "s",
+      clusterNamespace: "rook-ceph",
+    });
+    await kube.create(CephObjectStoreUser, { ...user, metadata });
+    await kube.create(StorageClass, {
+      apiVersion: StorageClass.apiVersion,
+      kind: StorageClass.kind,
+      metadata: { name: "buckets" },
+      provisioner: "rook-ceph.ceph.rook.io/bucket",
+      parameters: { objectStoreName: "s", objectStoreNamespace: "rook-ceph" },
+    });
+    const spec = { storageClassName: "buckets", generateBucketName: "app" };
+    await kube.create(ObjectBucketClaim, { ...objectOf(ObjectBucketClaim, "app", spec), metadata });
+    const before = world.sim.store.version();
+
+    await passOfSecond();
+    await passOfSecond();
+
+    expect(world.sim.store.version()).toBe(before);
+    expect(warnings).toEqual([expect.stringContaining("The operator in namespace rook-ceph runs")]);
+  });
+
+  test("waits for a restart of the cluster's own, but takes over once that stays away", async () => {
+    const { world, second, passOfSecond, takeLease } = await twoOperators();
+    const lease = await takeLease("rook-ceph");
+    await world.kube.update(Lease, releasedLease(lease, world.clock.now()));
+
+    await world.clock.advance(90_000);
+    expect(await yieldsTo(second)).toBe("rook-ceph");
+
+    await world.clock.advance(31_000);
+    await passOfSecond();
+    const labels = { app: "rook-ceph-mon", [operatorNamespaceLabel]: "other" };
+    expect(await world.kube.list(Deployment, { labels })).toHaveLength(1);
+  });
+
+  test("proceeds if the Lease is missing or may not be read, but not after another error", async () => {
+    const { second, takeLease } = await twoOperators();
+    expect(await yieldsTo(second)).toBeUndefined();
+
+    await takeLease("rook-ceph");
+    const failing = (code: "forbidden" | "unreachable") => {
+      const get = () => Promise.reject(new KubeError(code, code));
+      return { ...second, live: { ...second.live, get } };
+    };
+    expect(await yieldsTo(failing("forbidden"))).toBeUndefined();
+    await expect(yieldsTo(failing("unreachable"))).rejects.toThrow("unreachable");
+  });
+});
+
+test.each([
+  [
+    ["b", "c"],
+    [undefined, "rook-ceph"],
+  ],
+  [["a"], ["other", undefined]],
+])(
+  "with mixed labels, the oldest mon decides: %j name the second operator",
+  async (mons, expected) => {
+    const { first, second, takeLease, label } = await twoOperators();
+    await takeLease("rook-ceph");
+    await takeLease("other");
+    for (const mon of mons) await label(mon, "other");
+
+    expect([await yieldsTo(first), await yieldsTo(second)]).toEqual(expected);
+  },
+);

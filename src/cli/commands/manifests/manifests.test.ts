@@ -135,6 +135,25 @@ describe("jackdaw manifests", () => {
     },
   );
 
+  test("installations in two namespaces share only objects that are equal in both", () => {
+    const flags = [...image, "--bucket-claims", "--fence-dead-nodes"];
+    const idOf = ({ kind, metadata }: KubeObject) =>
+      [kind, metadata?.namespace, metadata?.name].join();
+    const first = new Map(printed(...flags).map((object) => [idOf(object), object]));
+    const second = printed(...flags, "--namespace", "storage");
+    const shared = second.filter((object) => first.has(idOf(object)));
+
+    expect(shared).toEqual(shared.map((object) => first.get(idOf(object))));
+    expect(second).toContainEqual(
+      expect.objectContaining({
+        kind: "ClusterRoleBinding",
+        metadata: { name: "rook-ceph-global.storage" },
+        roleRef: expect.objectContaining({ name: "rook-ceph-global" }),
+        subjects: [expect.objectContaining({ namespace: "storage" })],
+      }),
+    );
+  });
+
   test.each([
     [[], "--image is required"],
     [["--image"], "--image requires a value"],

@@ -74,16 +74,17 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
   return [...crds, ...documents].join("---\n");
 }
 
-/** Gives the objects that are named after the operator's namespace their names for another one. */
+/** Gives an object its name in an installation in this namespace. */
 function renamed(object: KubeObject, namespace: string): KubeObject {
-  if (object.kind !== "Namespace" && object.kind !== "Driver") return object;
-  return {
-    ...object,
-    metadata: {
-      ...object.metadata,
-      name: keyOf(object).name.replace(inFiles.namespace, namespace),
-    },
-  };
+  if (namespace === inFiles.namespace) return object;
+  const { name } = keyOf(object);
+  const named = (to: string) => ({ ...object, metadata: { ...object.metadata, name: to } });
+  if (object.kind === "Namespace" || object.kind === "Driver")
+    return named(name.replace(inFiles.namespace, namespace));
+  // Applying a binding replaces its subjects. Under the same name, a second installation would take
+  // the permissions of the first.
+  if (object.kind === "ClusterRoleBinding") return named(`${name}.${namespace}`);
+  return object;
 }
 
 /** Turns the setting on, if the object is the operator's ConfigMap. */

@@ -45,7 +45,10 @@ const ofReason: Readonly<Record<string, Expected>> = {
   DaemonsNotSupported: describe,
   UserTaken: describe,
   ClusterIdTaken: describe,
-  DataDirTaken: ["fault", "choose another folder"],
+  DataDirTaken: [
+    "fault",
+    "if this CephCluster is new, delete it, and create it again with another folder",
+  ],
   ClusterMissing: ["fault", "jackdaw check"],
   MissingRights: [
     "fault",

@@ -234,7 +234,7 @@ export const clusterCases: readonly WhyNotCase[] = [
     cause: "a second CephCluster with the same dataDirHostPath",
     reason: "DataDirTaken",
     message:
-      "spec.dataDirHostPath is <path>, which CephCluster <name> already uses: on a shared node, their mons would use the same folders; choose another folder, such as <path>-<namespace>",
+      "spec.dataDirHostPath is <path>, which CephCluster <name> already uses: on a shared node, their mons would use the same folders; the field cannot be changed, so if this CephCluster is new, delete it, and create it again with another folder, such as <path>-<namespace>",
     told: (world) => world.user.get(CephCluster, { namespace: "elsewhere", name: "another" }),
     plant: (world) => {
       world.user.create(Namespace, {

@@ -204,7 +204,7 @@ export const clusterReasons = {
   DataDirTaken: {
     meaning:
       "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for this one",
-    helps: "choose another folder",
+    helps: "if this CephCluster is new, delete it, and create it again with another folder",
   },
   FormerClusterGoing: {
     meaning: "Kubernetes is still deleting the objects of an earlier CephCluster in this namespace",

@@ -26,7 +26,7 @@ export function explainTenancy(fact: TenancyFact): string {
       const clash = fact.isSame
         ? `which ${its} already uses: on a shared node, their mons would use the same folders`
         : `which overlaps with ${fact.otherFolder} of ${its}: on a shared node, removing one cluster could remove data of the other`;
-      return `spec.dataDirHostPath is ${fact.asked}, ${clash}; choose another folder, such as ${fact.otherFolder}-${fact.namespace}`;
+      return `spec.dataDirHostPath is ${fact.asked}, ${clash}; the field cannot be changed, so if this CephCluster is new, delete it, and create it again with another folder, such as ${fact.otherFolder}-${fact.namespace}`;
     }
     case "former":
       return `${fact.kind} ${fact.name} belongs to an earlier CephCluster; the operator waits until Kubernetes has deleted it`;

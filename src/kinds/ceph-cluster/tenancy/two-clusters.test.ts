@@ -144,7 +144,7 @@ describe("a CephCluster with the folder of another one", () => {
       status: "False",
       reason: "DataDirTaken",
       message:
-        "spec.dataDirHostPath is /var/lib/rook, which CephCluster rook-ceph/rook-ceph already uses: on a shared node, their mons would use the same folders; choose another folder, such as /var/lib/rook-storage",
+        "spec.dataDirHostPath is /var/lib/rook, which CephCluster rook-ceph/rook-ceph already uses: on a shared node, their mons would use the same folders; the field cannot be changed, so if this CephCluster is new, delete it, and create it again with another folder, such as /var/lib/rook-storage",
     });
     expect(await world.kube.list(Deployment, { namespace: "storage" })).toEqual([]);
     await world.kube.delete(CephCluster, first);

@@ -26,7 +26,7 @@ test.each([
 });
 
 const inItsWay =
-  "it can run only on node2, where another Pod is in its way: move that Pod, unless it is ending";
+  "it can run only on node2, where another Pod is in its way: move that Pod, unless it is ending or is a mon of any cluster";
 
 test.each([
   ["1 node(s) didn't match pod anti-affinity rules", inItsWay],

@@ -360,7 +360,7 @@ function schedulingHelp(
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in
   // the message is that of another node
   if (pinned !== undefined && isPodInTheWay(message))
-    return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending`;
+    return `it can run only on ${pinned}, where another Pod is in its way: move that Pod, unless it is ending or is a mon of any cluster`;
   // the message also counts the taints of nodes that the Pod is not meant for
   const isCordoned = node?.spec?.unschedulable === true && /unschedulable/.test(message);
   if (/untolerated taint/.test(message) && !isCordoned) return taintHelp(pod, nodes, fields);

@@ -23,9 +23,10 @@ import type { MonHold } from "./hold.ts";
 import { asRequested, sayOutdated, sayWayOut } from "./network/explain-network.ts";
 import { askedNetwork } from "./network/network.ts";
 import { isOnlyOutdated, type MonOut, type MonView, podOfMon } from "./observe.ts";
+import type { BarredNode } from "./placement/barred-nodes.ts";
 import { fieldOfMisplaced, monFields, sayMisplaced } from "./placement/explain-placement.ts";
 import type { RefusingNode } from "./placement/place.ts";
-import { mostNodesNamed, sayNodes } from "./placement/say-nodes.ts";
+import { mostNodesNamed, sayBarredNodes, sayNodes } from "./placement/say-nodes.ts";
 import type { MonPlan } from "./plan.ts";
 import { explainMonExit, storeAnswerOf } from "./pod/explain-exit.ts";
 
@@ -50,7 +51,10 @@ export type MonsFact =
       readonly nodes: number;
       readonly withoutAddress: readonly string[];
       readonly family: IpFamily;
+      readonly barred: readonly BarredNode[];
     }
+  /** Another CephCluster has just pinned a mon to the node that a new mon was to take. */
+  | { readonly type: "nodeTaken" }
   /** Another client has just changed the ConfigMap with the mons' endpoints. */
   | { readonly type: "endpointsChanged" }
   /**
@@ -92,8 +96,13 @@ export function explainMons(fact: MonsFact): string {
         fact.fit === 0 && named !== ""
           ? `if the nodes have only ${other} addresses, set spec.network.ipFamily to ${other}; otherwise `
           : "";
-      return `mon.count is ${fact.count}, but only ${fact.fit} of ${fact.nodes} nodes can take a mon; ${family}${address}add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
+      const lack = `mon.count is ${fact.count}, but only ${fact.fit} of ${fact.nodes} nodes can take a mon`;
+      if (fact.barred.length > 0)
+        return `${lack}: ${sayBarredNodes(fact.barred)}; ${address}add nodes, or lower mon.count`;
+      return `${lack}; ${family}${address}add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
     }
+    case "nodeTaken":
+      return "Another CephCluster just took the node of a new mon; the operator chooses again";
     case "endpointsChanged":
       return `ConfigMap ${names.endpoints} was just changed by another client`;
     case "deploymentsChanged":

@@ -22,6 +22,7 @@ import {
   type MonView,
   monViews,
 } from "./observe.ts";
+import { type BarredNodes, barredNodes } from "./placement/barred-nodes.ts";
 import { newMonIds } from "./placement/known.ts";
 import { placeForMon } from "./placement/place.ts";
 import { judgePlaces } from "./placement/placement-rules.ts";
@@ -37,6 +38,7 @@ export interface MonPlan {
   /** Undefined while Ceph does not answer. */
   readonly quorum: MonQuorum | undefined;
   readonly views: readonly MonView[];
+  readonly barred: BarredNodes;
   /** Undefined while Ceph does not answer: without a quorum nothing changes. */
   readonly decision: MonDecision | undefined;
   /** The facts behind the decision. */
@@ -66,6 +68,7 @@ export async function planMons(
   const seen = {
     objects,
     quorum: await monQuorum(world, act, { fresh: hasOtherPorts(world, objects) }),
+    barred: await barredNodes(world, kube),
   };
   const plan = { isLive: false, ...decideFrom(world, seen, mayChange) };
   const isOld =
@@ -75,6 +78,7 @@ export async function planMons(
   const now = {
     objects: await objectsIn(world, act, live),
     quorum: await monQuorum(world, act, { fresh: true }),
+    barred: seen.barred,
   };
   return { isLive: true, ...decideFrom(world, now, mayChange) };
 }
@@ -91,7 +95,7 @@ function hasOtherPorts({ context }: World, { endpoints }: MonObjects): boolean {
 
 function decideFrom(
   world: World,
-  { objects, quorum }: Pick<MonPlan, "objects" | "quorum">,
+  { objects, quorum, barred }: Pick<MonPlan, "objects" | "quorum" | "barred">,
   mayChange: boolean,
 ): Omit<MonPlan, "isLive"> {
   const { spec } = world.context;
@@ -119,12 +123,13 @@ function decideFrom(
     zones: zonesIn(world.context),
     wanted: spec.mon.count,
     refuses,
+    barred,
   });
   const mayShare =
     spec.mon.allowMultiplePerNode ||
     ("nowhere" in place && place.wouldBeOnSameNode === true) ||
     shareForNow(views);
-  const known = { objects, quorum, views, lastIndex, mayShare };
+  const known = { objects, quorum, views, barred, lastIndex, mayShare };
   if (quorum === undefined || !mayChange) return { ...known, decision: undefined, seen: undefined };
   const { monFailover } = spec.healthCheck;
   const seen: ObservedMons = {

@@ -42,7 +42,6 @@ import {
   type MonsFact,
 } from "./explain.ts";
 import type { MonHold } from "./hold.ts";
-import { writeEndpoints } from "./network/endpoints.ts";
 import { askedNetwork, contextOfMon, type MonNetwork } from "./network/network.ts";
 import { nodeAddress } from "./network/node-address.ts";
 import { removeWrongServices } from "./network/remove-wrong-services.ts";
@@ -51,6 +50,7 @@ import { monFields } from "./placement/explain-placement.ts";
 import { findNodes } from "./placement/find-nodes.ts";
 import { newMonIds } from "./placement/known.ts";
 import { type KnownLocation, locateMon } from "./placement/locate-mon.ts";
+import { pinMons, warnOfSharedPorts } from "./placement/shared-ports.ts";
 import { changes, type MonPlan, planMons } from "./plan.ts";
 import { monDeployment, monService } from "./pod/build.ts";
 import { ensureClaims } from "./pod/ensure-claims.ts";
@@ -152,8 +152,9 @@ export async function ensureMons(
   await removeCanaries(world, act);
   try {
     const result = await bringAbout(world, act, mons, { ...daemons, mayChange });
-    if (mons.lack === undefined) return result;
-    return { outcome: blocked("NotEnoughNodes", explainMons(mons.lack)) };
+    if (mons.lack !== undefined)
+      return { outcome: blocked("NotEnoughNodes", explainMons(mons.lack)) };
+    return { ...result, warnings: [...(result.warnings ?? []), ...warnOfSharedPorts(mons.plan)] };
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile
@@ -175,7 +176,10 @@ async function bringAbout(
     return { outcome: notYet };
 
   // before a mon starts or leaves, so that all clients can find the remaining ones
-  await writeEndpoints(world, act, plan, placed);
+  if (!(await pinMons(world, act, plan, placed)))
+    return {
+      outcome: waiting("StartingMons", explainMons({ type: "nodeTaken" }), recheck.conflict),
+    };
   const stopped = await stoppedFor(world, act, plan, placed);
   if (stopped === undefined)
     return {

@@ -6,7 +6,7 @@ import { askedNetwork } from "../network/network.ts";
 import type { MonPlan } from "../plan.ts";
 import { findPlaces } from "./known.ts";
 import type { KnownLocation } from "./locate-mon.ts";
-import { lacksAddress } from "./place.ts";
+import { isUsable, lacksAddress } from "./place.ts";
 import { zonesIn } from "./zones.ts";
 
 /** The wanted mons that can run, with the nodes of those that had none. */
@@ -25,13 +25,14 @@ export function findNodes<Member extends KnownLocation & { readonly id: string }
 ): FoundNodes<Member> {
   const { spec } = world.context;
   const { nodes } = plan.objects;
+  const { barred } = plan;
   const asked = askedNetwork(spec);
   const last = wanted.findLast(lacksNode);
   const placement = findPlaces({
     ids: wanted.filter(lacksNode).map((mon) => mon.id),
     taken: wanted.flatMap((mon) => mon.hostname ?? []),
     nodes,
-    candidates: nodes.filter((node) => !lacksAddress(node, asked)),
+    candidates: nodes.filter((node) => isUsable(node, { asked, barred })),
     placement: placementOf(world.context, "mon"),
     allowMultiplePerNode: spec.mon.allowMultiplePerNode,
     zones: zonesIn(world.context),
@@ -54,6 +55,7 @@ export function findNodes<Member extends KnownLocation & { readonly id: string }
       nodes: world.nodes.length,
       withoutAddress: nodes.filter((node) => lacksAddress(node, asked)).map(hostnameOf),
       family: asked.family,
+      barred: [...barred].map(([hostname, bar]) => ({ hostname, bar })),
     },
   };
 }

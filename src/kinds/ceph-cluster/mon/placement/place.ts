@@ -7,6 +7,7 @@ import type { IpFamily, Node, Stored } from "../../../../kube/index.ts";
 import type { MonNetwork } from "../network/network.ts";
 import { nodeAddress } from "../network/node-address.ts";
 import type { MonView } from "../observe.ts";
+import type { BarredNodes, NodeBar } from "./barred-nodes.ts";
 import { findPlaces } from "./known.ts";
 import type { Misplaced } from "./misplaced.ts";
 import { type MonZones, type NextZones, nextZones, takesMon } from "./zones.ts";
@@ -18,6 +19,7 @@ type Placement = Parameters<typeof isSchedulable>[1];
  * state, or `placement.mon`.
  */
 export type NodeRefusal =
+  | NodeBar
   | { readonly type: "hasMons"; readonly ids: readonly string[] }
   | { readonly type: "keepsOthersOff"; readonly id: string }
   | { readonly type: "notReady" }
@@ -91,6 +93,7 @@ export function placeForMon(input: PlaceInput): MonPlace {
     nodes.some(
       (node) =>
         holderOf(node, asked, present) === mon &&
+        isUsable(node, input) &&
         takesMon(node, input) &&
         inTurn.include(node) &&
         present.every((other) => other === mon || other.hostname !== hostnameOf(node)),
@@ -102,7 +105,7 @@ export function placeForMon(input: PlaceInput): MonPlace {
         (node) =>
           hostnameOf(node) === hostname &&
           takesMon(node, input) &&
-          !lacksAddress(node, asked) &&
+          isUsable(node, input) &&
           inTurn.include(node),
       ),
   );
@@ -130,6 +133,7 @@ interface PlaceInput {
   readonly wanted: number;
   /** See `JudgedMons`. */
   readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
+  readonly barred: BarredNodes;
 }
 
 /**
@@ -170,6 +174,12 @@ const hostsOf = (mons: readonly MonView[]): string[] => mons.flatMap((mon) => mo
 export const lacksAddress = (node: Node, { onHost, family }: MonNetwork): boolean =>
   onHost && nodeAddress(node, family) === undefined;
 
+/** Whether a new mon would have an address on the node, and the node is not barred. */
+export const isUsable = (
+  node: Stored<Node>,
+  { asked, barred }: Pick<PlaceInput, "asked" | "barred">,
+): boolean => !lacksAddress(node, asked) && !barred.has(hostnameOf(node));
+
 /**
  * The zones for the next mon. Mons that are out of quorum, outdated or misplaced do not count: the
  * next mon replaces them.
@@ -199,7 +209,7 @@ function openNodes(input: PlaceInput, present: readonly MonView[]): Stored<Node>
   return nodes.filter(
     (node) =>
       !kept.has(hostnameOf(node)) &&
-      !lacksAddress(node, asked) &&
+      isUsable(node, input) &&
       holderOf(node, asked, present) === undefined &&
       inTurn.include(node),
   );
@@ -222,7 +232,7 @@ function placeOnSameNode(
   input: PlaceInput,
   present: readonly MonView[],
 ): { onSameNode?: string; wouldBeOnSameNode?: true } {
-  const { id, nodes, placement, asked, zones } = input;
+  const { id, nodes, placement, zones } = input;
   // while Ceph does not answer, no mon is known to be in the monmap, and the mons' rules for their
   // nodes stay unchanged. A requested mon may be the only one that goes, so it also counts while
   // it restarts with the new rules.
@@ -250,9 +260,7 @@ function placeOnSameNode(
   if (onSameNode !== undefined) return { onSameNode, wouldBeOnSameNode: true };
   const { include } = zonesInTurn(input);
   return find(
-    nodes.filter(
-      (node) => isGoing.has(hostnameOf(node)) && !lacksAddress(node, asked) && include(node),
-    ),
+    nodes.filter((node) => isGoing.has(hostnameOf(node)) && isUsable(node, input) && include(node)),
   ) === undefined
     ? {}
     : { wouldBeOnSameNode: true };
@@ -265,6 +273,8 @@ function refusalOf(node: Stored<Node>, mons: readonly MonView[], input: PlaceInp
   const keeper = here.find((mon) => mon.keepsOthersOff);
   const refuse = (refusal: NodeRefusal): RefusingNode => ({ hostname, refusal });
   if (lacksAddress(node, asked)) return refuse({ type: "noAddress", family: asked.family });
+  const bar = input.barred.get(hostname);
+  if (bar !== undefined) return refuse(bar);
   if (keeper !== undefined && allowMultiplePerNode)
     return refuse({ type: "keepsOthersOff", id: keeper.id });
   const why = isOnlyMoving(input) ? input.refuses(node) : undefined;

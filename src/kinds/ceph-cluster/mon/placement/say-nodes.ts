@@ -1,3 +1,4 @@
+import type { BarredNode, NodeBar } from "./barred-nodes.ts";
 import { type MonFields, sayMisplaced } from "./explain-placement.ts";
 import type { NodeRefusal, RefusingNode } from "./place.ts";
 
@@ -7,10 +8,23 @@ export const mostNodesNamed = 6;
 /** The nodes that cannot take another mon; at most `mostNodesNamed` of them by name. */
 export function sayNodes(nodes: readonly RefusingNode[], fields: MonFields): string {
   if (nodes.length === 0) return "there are no nodes";
-  const named = nodes
-    .slice(0, mostNodesNamed)
-    .map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal, fields)}`);
-  return `${named.join(", ")}${nodes.length > mostNodesNamed ? ` and ${nodes.length - mostNodesNamed} more` : ""}`;
+  return saySome(nodes.map(({ hostname, refusal }) => `${hostname} ${sayNode(refusal, fields)}`));
+}
+
+/** The same for nodes that are barred. */
+export function sayBarredNodes(nodes: readonly BarredNode[]): string {
+  return saySome(nodes.map(({ hostname, bar }) => `${hostname} ${sayBar(bar)}`));
+}
+
+function saySome(all: readonly string[]): string {
+  const named = all.slice(0, mostNodesNamed).join(", ");
+  return all.length > mostNodesNamed ? `${named} and ${all.length - mostNodesNamed} more` : named;
+}
+
+function sayBar(bar: NodeBar): string {
+  return bar.type === "otherCluster"
+    ? `has a mon of CephCluster ${bar.cluster} on the host network`
+    : "is the label kubernetes.io/hostname of several nodes";
 }
 
 function sayNode(refusal: NodeRefusal, fields: MonFields): string {
@@ -19,6 +33,9 @@ function sayNode(refusal: NodeRefusal, fields: MonFields): string {
       return `has mon ${refusal.id}, whose Pod still keeps other mons off the node`;
     case "hasMons":
       return `has mon ${refusal.ids.join(", ")}`;
+    case "otherCluster":
+    case "sharedHostname":
+      return sayBar(refusal);
     case "notReady":
       return "is not ready";
     case "cordoned":

@@ -1,0 +1,44 @@
+// The CephClusters of other namespaces. The operator may lack the permission to read them, and a
+// cluster that it cannot read must not block this one.
+
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { names } from "../../daemons/names.ts";
+import {
+  missingRight,
+  Secret,
+  type Stored,
+  type StoredReader,
+  secretText,
+} from "../../kube/index.ts";
+
+/** The result of a read; undefined if a permission is missing. @throws any other error */
+export async function unlessForbidden<T>(reading: Promise<T>): Promise<T | undefined> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (missingRight(error) === undefined) throw error;
+    return undefined;
+  }
+}
+
+/** The CephClusters outside this namespace; none without the permission to list them. */
+export async function otherClusters(
+  reader: StoredReader,
+  namespace: string,
+): Promise<Stored<CephCluster>[]> {
+  const all = (await unlessForbidden(reader.list(CephCluster))) ?? [];
+  return all.filter(({ metadata }) => metadata.namespace !== namespace);
+}
+
+/** `namespace/name`, as messages name another CephCluster. */
+export const clusterPath = ({ metadata }: Stored<CephCluster>): string =>
+  `${metadata.namespace}/${metadata.name}`;
+
+/**
+ * The fsid in the identity Secret of a namespace, in lower case. Undefined if the Secret is missing
+ * or may not be read.
+ */
+export async function fsidIn(reader: StoredReader, namespace: string): Promise<string | undefined> {
+  const secret = await unlessForbidden(reader.get(Secret, { namespace, name: names.identity }));
+  return secretText(secret, "fsid")?.trim().toLowerCase() || undefined;
+}

@@ -1,4 +1,5 @@
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import { jobContainers } from "../../../daemons/pod/job-container.ts";
 import type {
   Container,
   PodTemplateSpec,
@@ -8,10 +9,18 @@ import type {
 import { lazyProgram } from "../../../scripts/python-program.ts";
 import { isKeyRotated, type PlacedOsd } from "../storage/placed-osd.ts";
 import { claimAccess } from "./claims/build.ts";
-import { devicePodTemplate, lvmLocks } from "./device-pod.ts";
+import { claimMapperName, devicePodTemplate, lvmLocks } from "./device-pod.ts";
 import { keyJob } from "./keys/key-job.ts";
 
 const program = lazyProgram("activate_osd");
+const activationName = "activate";
+
+/** The names of the init containers that the operator gives OSDs. A webhook may add others. */
+export const ownInitContainers: ReadonlySet<string> = new Set([
+  claimMapperName,
+  activationName,
+  jobContainers.osdKey,
+]);
 
 /** The OSD's folder, which the container of the OSD and that of the activation share. */
 export const osdFolder = { name: "ceph-daemon-data", mountPath: "/var/lib/ceph/osd" } as const;
@@ -76,7 +85,7 @@ function opening(context: DaemonContext, osd: PlacedOsd, image: string): PodTemp
   return devicePodTemplate(context, {
     image,
     labels: {},
-    containerName: "activate",
+    containerName: activationName,
     program: program(),
     spec: {},
     ...parts,

@@ -56,6 +56,9 @@ export const claimNodes = { name: "claim-nodes", emptyDir: { medium: "Memory" } 
 /** The security context of a container that opens a node's devices. */
 export const asRoot = { privileged: true, runAsUser: 0, readOnlyRootFilesystem: false } as const;
 
+/** The name of the container that `claimMapper` builds. */
+export const claimMapperName = "map-claims";
+
 /**
  * The runtime creates no device of a claim in a container that mounts the node's /dev, so an
  * earlier container copies them to a folder.
@@ -66,7 +69,7 @@ export function claimMapper(
   volumeDevices: NonNullable<Container["volumeDevices"]>,
 ): Container {
   return {
-    name: "map-claims",
+    name: claimMapperName,
     ...imageOf(context, image),
     command: [
       "cp",

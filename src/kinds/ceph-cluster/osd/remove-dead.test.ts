@@ -14,6 +14,7 @@ import { Deployment, Node, Pod } from "../../../kube/kinds.ts";
 import { createReconciler } from "../../../reconcile/create-reconciler.ts";
 import { powerAnnotation } from "../../../simkube/controllers/nodes.ts";
 import type { PodPlan } from "../../../simkube/controllers/pod-behaviour.ts";
+import { typedStore } from "../../../simkube/index.ts";
 import { clusterKind } from "../kind.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -297,4 +298,48 @@ test("an encrypted OSD stays while it cannot start, because it may lack only its
   }
 
   expect(world.ceph.state()?.osds.get(1)).toMatchObject({ up: false, in: false });
+});
+
+describe.each([
+  ["on a disk", "sdb", { useAllNodes: true, useAllDevices: true }],
+  ["on a PVC", "", withSet({ count: 4, portable: true })],
+])("an OSD %s that waits behind an init container", (_name, disk, storage) => {
+  const crashing = {
+    restartCount: 9,
+    state: { waiting: { reason: "CrashLoopBackOff" } },
+    lastState: { terminated: { exitCode: 1, reason: "Error" } },
+  };
+  const waiting = { restartCount: 0, state: { waiting: { reason: "PodInitializing" } } };
+  const container = { image: "any", imageID: "", ready: false };
+
+  test.each([
+    ["stays if a webhook's container crashes", "istio-proxy", true],
+    ["is removed if its activation crashes", "activate", false],
+  ])("%s", async (_behaviour, name, isKept) => {
+    const world = await osdWorld([disk, disk, disk, disk], storage, {
+      removeOSDsIfOutAndSafeToRemove: true,
+    });
+    const ofOsd = { labels: { "ceph-osd-id": "1" } };
+    world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.["ceph-osd-id"] === "1"
+        ? { type: "stuck", warning: { reason: "BackOff", message: "Back-off restarting" } }
+        : undefined,
+    );
+    for (const { metadata } of await world.kube.list(Pod, ofOsd))
+      await world.kube.delete(Pod, { ...key, name: metadata.name ?? "" });
+
+    for (const ms of [60_000, hour / 4, hour]) {
+      await world.clock.advance(ms);
+      // the simulation runs no init containers
+      for (const pod of await world.kube.list(Pod, ofOsd))
+        typedStore(world.sim.store).setStatus(Pod, pod, {
+          ...pod.status,
+          initContainerStatuses: [{ ...container, ...crashing, name }],
+          containerStatuses: [{ ...container, ...waiting, name: "osd" }],
+        });
+      await world.reconcile(key);
+    }
+
+    expect(world.ceph.state()?.osds.has(1)).toBe(isKept);
+  });
 });

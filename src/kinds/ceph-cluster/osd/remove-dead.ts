@@ -20,6 +20,7 @@ import { apps, names } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
 import { newestEpochBefore } from "../storage/newest-epoch-before.ts";
 import type { PlacedOsd } from "../storage/placed-osd.ts";
+import { ownInitContainers } from "./activation.ts";
 import { hostOfLocation } from "./crush/crush-location.ts";
 import { sayRemoved } from "./explain.ts";
 import { isNodeGone } from "./is-node-gone.ts";
@@ -147,17 +148,24 @@ function mayComeBack(world: World, osd: PlacedOsd, { state }: OsdMapEntry): bool
  * Whether an OSD's Pod keeps crashing, or the kubelet never gets the volume of its claim. An OSD
  * that runs may still be starting, and one that lacks memory, an image or a node says nothing about
  * its disk. Nor does an encrypted one before its own container has started: it may lack only its
- * passphrase.
+ * passphrase. A container that a webhook has added says nothing about the disk either.
  */
 function failsOnItsDisk(pod: Pod, { claims, isEncrypted }: PlacedOsd): boolean {
-  const own = (pod.status?.containerStatuses ?? []).filter(({ name }) => name === "osd");
-  const containers = isEncrypted ? own : [...(pod.status?.initContainerStatuses ?? []), ...own];
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
+  const daemon = containerStatuses.filter(({ name }) => name === "osd");
+  const preparing = initContainerStatuses.filter(({ name }) => ownInitContainers.has(name));
+  const containers = isEncrypted ? daemon : [...preparing, ...daemon];
   const crashes = containers.some(
     ({ state, lastState }) =>
       state?.waiting?.reason === "CrashLoopBackOff" &&
       lastState?.terminated?.reason !== "OOMKilled",
   );
+  // the kubelet turns to a container only once the Pod has all its volumes
+  const waitsForOthers = [...initContainerStatuses, ...containerStatuses]
+    .filter((each) => !containers.includes(each))
+    .some(({ state }) => !isBeforeFirstAttempt(state?.waiting?.reason));
   const hasNotStarted =
+    !waitsForOthers &&
     containers.length > 0 &&
     containers.every(({ state }) => state?.waiting !== undefined) &&
     !lacksImage(pod);
@@ -166,6 +174,9 @@ function failsOnItsDisk(pod: Pod, { claims, isEncrypted }: PlacedOsd): boolean {
     (claims !== undefined && !isEncrypted && pod.status?.phase === "Pending" && hasNotStarted)
   );
 }
+
+const isBeforeFirstAttempt = (waitingReason: string | undefined): boolean =>
+  waitingReason === "PodInitializing" || waitingReason === "ContainerCreating";
 
 /** Removes an OSD's host from CRUSH if it has no other OSD, which Ceph does not do. */
 export async function removeEmptyHost({ ceph }: Act, osd: PlacedOsd): Promise<void> {

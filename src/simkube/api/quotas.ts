@@ -4,12 +4,13 @@ import type { Container, Pod, ResourceQuota } from "../../kube/kinds.ts";
 import { parseQuantity } from "../../kube/objects/quantity.ts";
 
 const ofContainers = /^(?:(requests|limits)\.)?(cpu|memory)$/;
+const countsPods = (name: string): boolean => name === "pods" || name === "count/pods";
 
 /** The simulated limits of a quota, sorted by their names. */
 function limitsOf({ spec }: ResourceQuota): (readonly [name: string, hard: string])[] {
   if (spec?.scopes !== undefined || spec?.scopeSelector !== undefined) return [];
   return Object.entries(spec?.hard ?? {})
-    .filter(([name]) => name === "pods" || ofContainers.test(name))
+    .filter(([name]) => countsPods(name) || ofContainers.test(name))
     .sort(([a], [b]) => a.localeCompare(b));
 }
 
@@ -23,6 +24,8 @@ function quantityIn({ resources }: Container, name: string): string | undefined 
 }
 
 function useOf({ spec, status }: Pod, name: string): number {
+  // unlike all other limits, this one also counts finished Pods
+  if (name === "count/pods") return amountOf("1");
   if (status?.phase === "Succeeded" || status?.phase === "Failed") return 0;
   if (name === "pods") return amountOf("1");
   const amounts = (containers: readonly Container[] = []) =>
@@ -67,7 +70,7 @@ export function quotaViolation(
   const unspecified = limits.flatMap(([name]) => {
     const lacking = containers.filter((each) => quantityIn(each, name) === undefined);
     const names = lacking.map((each) => each.name).sort();
-    return name === "pods" || names.length === 0 ? [] : [`${name} for: ${names.join(",")}`];
+    return countsPods(name) || names.length === 0 ? [] : [`${name} for: ${names.join(",")}`];
   });
   if (unspecified.length > 0)
     return `failed quota: ${quota.metadata.name}: must specify ${unspecified.join("; ")}`;

@@ -7,6 +7,7 @@ import type { Trouble } from "./trouble.ts";
  */
 export function creationTrouble(message: string, since: number | undefined): Trouble {
   return {
+    code: "noPod",
     what: "has no Pod",
     since,
     // the name of the refused Pod differs with every attempt

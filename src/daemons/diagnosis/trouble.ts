@@ -6,7 +6,7 @@ import { withoutSecrets } from "./secret-shapes.ts";
 /** Why a wanted object does not run: its state, since when, the original error, and the remedy. */
 export interface Trouble {
   /** Set for the troubles that other code tells apart. */
-  readonly code?: "unschedulable" | "failsProbe";
+  readonly code?: "unschedulable" | "failsProbe" | "noPod";
   /** The predicate that follows the object's name: `cannot be scheduled`. */
   readonly what: string;
   /** Milliseconds since 1970, as Kubernetes reports it; undefined if it does not. */

@@ -46,7 +46,7 @@ export interface DaemonState {
    * this.
    */
   readonly trouble?: Trouble | undefined;
-  /** Its change cannot end that trouble. */
+  /** It is not back, and its only change is an image that cannot bring it back. */
   readonly isIncurable?: boolean;
   /** Daemons with the same key get the same change; one success proves it for all. */
   readonly changeKey?: string | undefined;
@@ -98,6 +98,7 @@ const isAway = ({ isBack, isAwaited, isStopped = false }: DaemonState) =>
   !isBack && isAwaited && !isStopped;
 const differs = ({ lacks }: DaemonState) => lacks === "template";
 const isTroubled = ({ trouble }: DaemonState) => trouble !== undefined;
+const keepsImage = ({ isIncurable = false, serves }: DaemonState) => isIncurable && !serves;
 
 /** The first rule that holds for a daemon determines its fate. */
 const rules: readonly Rule[] = [
@@ -111,6 +112,16 @@ const rules: readonly Rule[] = [
     fate: "make",
     because: "it is missing, and creating it stops nothing",
     holds: ({ lacks }) => lacks === "deployment",
+  },
+  {
+    fate: "await",
+    because: "it is to come back with the image that it has",
+    holds: (state) => keepsImage(state) && isAway(state),
+  },
+  {
+    fate: "leave",
+    because: "no other daemon waits for it, and it could not start with its new image",
+    holds: keepsImage,
   },
   {
     fate: "relabel",
@@ -142,8 +153,7 @@ const rules: readonly Rule[] = [
   {
     fate: "cure",
     because: "it does not run, and the change may fix it",
-    holds: (state) =>
-      differs(state) && isTroubled(state) && state.isAwaited && state.isIncurable !== true,
+    holds: (state) => differs(state) && isTroubled(state) && state.isAwaited,
   },
   {
     fate: "ask",
@@ -210,6 +220,7 @@ function haltedToCure(daemons: readonly DaemonState[]): ReadonlySet<DaemonState>
     differs(state) &&
     state.serves &&
     state.isHalted === true &&
+    state.isIncurable !== true &&
     state.keepsPod !== true &&
     state.isRejected !== true;
   if (!daemons.some(isCurable)) return new Set();

@@ -1,5 +1,6 @@
 import type { Deployment, Named } from "../../kube/index.ts";
 import { type BuiltImage, imageOfDeployment } from "../image/daemon-images.ts";
+import { mapInPortions } from "../in-portions.ts";
 import type { DaemonState } from "./decide.ts";
 import { among, type BuiltDaemon, compared } from "./observe.ts";
 import { untriedNodes } from "./untried-nodes.ts";
@@ -15,29 +16,45 @@ interface Seen {
   readonly states: readonly DaemonState[];
 }
 
+/** The daemons, after those that the new image cannot cure have got their present one back. */
+interface Cures {
+  readonly managed: readonly BuiltDaemon[];
+  /** The daemons whose only change is that image, each with the hostname of its node. */
+  readonly incurable: ReadonlyMap<string, string>;
+}
+
 /**
- * The daemons whose Pods have no node, and whose only change is an image that their nodes have not
- * run. No image gives a Pod a node, so they are to come back with the image that they have.
+ * Takes the new image out of the change of each daemon that is not back, if it cannot be a cure:
+ *
+ * 1. The trial on the daemon's node has failed, or cannot pull the image.
+ * 2. The daemon's Pod has no node, and its node has not run the image. No image gives a Pod a node.
+ *
+ * Such a daemon still gets its other changes. A trial that is pending or running delays no cure.
  */
-export async function incurableByImage(
+export async function withoutUselessImages(
   world: RolloutWorld,
   act: RolloutAct,
   wanted: readonly Buildable[],
   { managed, states }: Seen,
-): Promise<ReadonlySet<string>> {
-  const names = states
-    .filter(({ trouble }) => trouble?.code === "unschedulable")
-    .map(({ daemon }) => daemon);
-  const unscheduled = among(managed, names);
-  const untried = await untriedNodes(world, act, unscheduled);
-  const images = new Map(
-    unscheduled.map(({ daemon, found }) => [daemon, found && imageOfDeployment(found)]),
-  );
-  const lacksOnlyImage = ({ daemon, build }: Buildable) => {
-    const image = images.get(daemon);
-    if (image === undefined) return false;
-    return compared(daemon, build(image), world.deployments).lacks !== "template";
-  };
-  const incurable = wanted.filter((each) => untried.has(each.daemon) && lacksOnlyImage(each));
-  return new Set(incurable.map(({ daemon }) => daemon));
+): Promise<Cures> {
+  const away = new Map(states.filter(({ isBack }) => !isBack).map((each) => [each.daemon, each]));
+  const untried = await untriedNodes(world, act, among(managed, [...away.keys()]));
+  const incurable = new Map<string, string>();
+  if (untried.size === 0) return { managed, incurable };
+
+  const builders = new Map(wanted.map(({ daemon, build }) => [daemon, build]));
+  const cures = await mapInPortions(managed, (change) => {
+    const { daemon, found } = change;
+    const node = untried.get(daemon);
+    const lacksNode = away.get(daemon)?.trouble?.code === "unschedulable";
+    if (node === undefined || !(node.isFailing || lacksNode)) return change;
+    const image = found && imageOfDeployment(found);
+    const built = image && builders.get(daemon)?.(image);
+    if (built === undefined) return change;
+    const withPresentImage = compared(daemon, built, world.deployments);
+    if (withPresentImage.lacks === "template") return withPresentImage;
+    incurable.set(daemon, node.hostname);
+    return change;
+  });
+  return { managed: cures, incurable };
 }

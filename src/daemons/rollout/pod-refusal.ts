@@ -3,6 +3,7 @@
 
 import {
   Deployment,
+  type Job,
   type Kind,
   type KubeObject,
   LimitRange,
@@ -133,15 +134,18 @@ function refusesReplicaSet(why: string, { deployments }: Seen): boolean {
   );
 }
 
-/** Tries a Pod with the Deployment's template; `why` is the API server's refusal. */
-async function tryPod(
+/**
+ * Tries a Pod with the workload's template in a dry run; `why` is the API server's refusal. The
+ * result is empty without the right to create Pods.
+ */
+export async function tryPod(
   kube: Clients["kube"],
-  deployment: Named<Deployment>,
-  [present]: readonly Pod[],
+  workload: Named<Deployment> | Named<Job>,
+  [present]: readonly Pod[] = [],
 ): Promise<{ readonly pod?: Pod | undefined; readonly why?: string | undefined }> {
-  const namespace = namespaceOf(deployment);
-  const name = deployment.metadata.name;
-  const { metadata, spec } = deployment.spec?.template ?? {};
+  const namespace = namespaceOf(workload);
+  const name = workload.metadata.name;
+  const { metadata, spec } = workload.spec?.template ?? {};
   if (spec === undefined) return {};
   const { labels = {}, annotations = {} } = metadata ?? {};
   // policies may exempt Pods by their owner

@@ -13,11 +13,11 @@ import { type DaemonState, decideRollout } from "./decide.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
 import { refusedPodTrouble } from "./explain-refusal.ts";
 import type { Held, HoldReason } from "./hold.ts";
-import { incurableByImage } from "./incurable.ts";
+import { withoutUselessImages } from "./incurable.ts";
 import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
 import { isLasting, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
-import { untriedNodes } from "./untried-nodes.ts";
+import { type UntriedNode, untriedNodes } from "./untried-nodes.ts";
 import type { RolloutAct, RolloutWorld } from "./world.ts";
 
 /** A daemon, and how to build its wanted Deployment for an image. */
@@ -166,23 +166,26 @@ async function takeTurn<Own>(
   options: RolloutOptions<Own>,
   unmoved: Unmoved,
 ): Promise<Rollout<Own>> {
-  const managed = await mapInPortions(
+  const built = await mapInPortions(
     wanted.filter(({ daemon }) => !world.unmanaged.has(daemon)),
     ({ daemon, build }) => compared(daemon, build(options.imageFor(daemon)), world.deployments),
   );
   const { asGiven, rejected } = unmoved;
-  const seen = statesOf(world, managed, {
+  const seen = statesOf(world, built, {
     ...options,
     asGiven,
-    isRejected: isRejectedBy(managed, rejected, options),
+    isRejected: isRejectedBy(built, rejected, options),
   });
   const blockers = await restartBlockers(act, {
     namespace: world.context.namespace,
     pods: world.pods,
-    daemons: managed,
+    daemons: built,
     states: seen,
   });
-  const incurable = await incurableByImage(world, act, wanted, { managed, states: seen });
+  const { managed, incurable } = await withoutUselessImages(world, act, wanted, {
+    managed: built,
+    states: seen,
+  });
   const states = seen.map((state) => ({
     ...state,
     ...(blockers.get(state.daemon)?.type === "spec" && { isRejected: true }),
@@ -241,7 +244,7 @@ async function takeTurn<Own>(
       why: { type: "behind", why: behind.why },
       recheckAfterMs: 2000,
     });
-  if (next === undefined) return result();
+  if (next === undefined) return result(heldByTrial(incurable, decision.awaited));
   const isRelief = decision.relief.length > 0 && options.choose !== undefined;
   const obstacle = obstacleTo<Own>(isRelief ? [] : decision.awaited, options.mayChange);
   if (obstacle !== undefined) return result({ daemon: next, why: obstacle });
@@ -286,6 +289,16 @@ function stoppableOf(
     (keyIdOf(wanted)?.generation ?? 0) > ((found && keyIdOf(found))?.generation ?? 0);
   const replaced = new Set(managed.filter(hasReplacedKey).map(({ daemon }) => daemon));
   return candidates.filter((daemon) => replaced.has(daemon));
+}
+
+/** The first daemon that keeps its image, and is not reported as one that others wait for. */
+function heldByTrial(
+  incurable: ReadonlyMap<string, string>,
+  awaited: readonly string[],
+): Held<never> | undefined {
+  for (const [daemon, hostname] of incurable)
+    if (!awaited.includes(daemon)) return { daemon, why: { type: "imageUntried", hostname } };
+  return undefined;
 }
 
 const heldByOverride = (daemon: string): StopChoice<HoldReason<never>> => ({
@@ -495,7 +508,7 @@ async function areAsSeen(
 interface Choosing {
   readonly states: readonly DaemonState[];
   readonly blockers: ReadonlyMap<string, RestartBlocker>;
-  readonly untried: ReadonlyMap<string, string>;
+  readonly untried: ReadonlyMap<string, UntriedNode>;
 }
 
 /** Candidates whose nodes take no Pods now come last, and do not delay the others. */
@@ -520,7 +533,7 @@ async function choose<Own>(
   const inTurn = options.choose === undefined ? free.slice(0, 1) : free;
   const withImage = inTurn.filter((daemon) => !untried.has(daemon));
   const [next = first] = inTurn;
-  const hostname = untried.get(next);
+  const hostname = untried.get(next)?.hostname;
   if (withImage.length === 0 && hostname !== undefined)
     return { held: { daemon: next, why: { type: "imageUntried", hostname } }, isRefused: true };
   const choice = await askKind(withImage, states, options);

@@ -5,7 +5,8 @@ import { leaveLostNode } from "../../../daemons/pod/leave-lost-node.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
 import { nodeObjectName } from "../../../daemons/pod/node-object-name.ts";
 import { daemonSecurity, imageEnv, imageOf, lastMessage } from "../../../daemons/pod/pod-parts.ts";
-import type { Affinity, Job, Named } from "../../../kube/index.ts";
+import { amountOf } from "../../../daemons/pod/quota-use.ts";
+import type { Affinity, Job, Named, ResourceRequirements } from "../../../kube/index.ts";
 import { apps, names, serviceAccounts } from "../pass/names.ts";
 import { podTemplate, settingsOf } from "../pods/component-settings.ts";
 import { placementOf } from "../pods/placement.ts";
@@ -28,18 +29,40 @@ const nearOperator: Readonly<NonNullable<Affinity["podAffinity"]>> = {
   ],
 };
 
+/** A Job that tries the wanted image on one node. */
+export interface TrialOptions {
+  readonly hostname: string;
+  /** Whether it requests as little as it needs, and not what the spec says. */
+  readonly isSmall: boolean;
+  /** Whether it runs beside the node's first Job, which has failed. */
+  readonly isRetry?: boolean;
+}
+
+/** The name of a Job that tries the wanted image on one node. */
+export function trialName({ hostname, isRetry }: Omit<TrialOptions, "isSmall">): string {
+  const prefix = isRetry === true ? `${names.versionJob}-retry` : names.versionJob;
+  return nodeObjectName(prefix, hostname);
+}
+
+/** Lowers the requests to what the Job needs. A request that is lower already stays. */
+function withSmallRequests(given: ResourceRequirements): ResourceRequirements {
+  const atMost = (resource: string, most: string) => {
+    // a request defaults to the limit
+    const asked = given.requests?.[resource] ?? given.limits?.[resource] ?? most;
+    return amountOf(asked) < amountOf(most) ? asked : most;
+  };
+  const small = { cpu: atMost("cpu", "10m"), memory: atMost("memory", "16Mi") };
+  return { ...given, requests: { ...given.requests, ...small } };
+}
+
 /**
- * The Job that detects the Ceph version in the wanted image, on this node or where a mon may run.
- * Its Pod's termination message has the result.
+ * The Job that detects the Ceph version in the wanted image, on the node of a trial or where a mon
+ * may run. Its Pod's termination message has the result.
  */
-export function versionJob(context: BuildContext, hostname?: string): Named<Job> {
+export function versionJob(context: BuildContext, trial?: TrialOptions): Named<Job> {
   const labels = appLabels(apps.version, context.namespace);
   const given = settingsOf(context, "cmdreporter").resources;
-  // the daemons may have left little room on their node
-  const resources =
-    hostname === undefined
-      ? given
-      : given && { ...given, requests: { ...given.requests, cpu: "10m", memory: "16Mi" } };
+  const resources = trial?.isSmall === true ? given && withSmallRequests(given) : given;
   const { tolerations, affinity } = placementOf(context, "mon");
   const nearMons = {
     tolerations: leaveLostNode(tolerations),
@@ -50,20 +73,16 @@ export function versionJob(context: BuildContext, hostname?: string): Named<Job>
   };
   // a node with daemons may be cordoned, or have taints that only its own daemons tolerate
   const place =
-    hostname === undefined
+    trial === undefined
       ? nearMons
       : {
-          nodeSelector: { "kubernetes.io/hostname": hostname },
+          nodeSelector: { "kubernetes.io/hostname": trial.hostname },
           tolerations: [{ operator: "Exists" }],
         };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: ownedBy(
-      context,
-      hostname === undefined ? names.versionJob : nodeObjectName(names.versionJob, hostname),
-      labels,
-    ),
+    metadata: ownedBy(context, trial === undefined ? names.versionJob : trialName(trial), labels),
     spec: {
       backoffLimit: 0,
       template: podTemplate(context, "cmdreporter", {

@@ -47,13 +47,19 @@ export interface Unanswered {
   readonly isRejected?: boolean;
 }
 
+/** A Job that tries an image on a node, and has not succeeded. */
+export interface OpenTrial extends Unanswered {
+  readonly name: string;
+  readonly hostname: string;
+}
+
 /** How far the nodes have tried an image. */
 export interface Trial {
   readonly nodes: number;
   /** The nodes that have yet to run it. */
   readonly left: number;
   /** The Jobs that have not succeeded. */
-  readonly open: readonly (Unanswered & { readonly name: string; readonly hostname: string })[];
+  readonly open: readonly OpenTrial[];
   /** The hostnames of the nodes that are not ready, and have not failed to run the image. */
   readonly down: readonly string[];
 }

@@ -5,11 +5,13 @@ import {
 } from "../../../ceph/ceph-version.ts";
 import { recommendedVersions, versionWithout } from "../../../ceph/known-faults.ts";
 import { lastWords, remedyFor, remedyForExitCode } from "../../../daemons/diagnosis/last-words.ts";
-import { sayTrouble, sayTroubles } from "../../../daemons/diagnosis/trouble.ts";
+import { lacksRoom } from "../../../daemons/diagnosis/pod-trouble.ts";
+import { sayTrouble, sayTroubles, type Trouble } from "../../../daemons/diagnosis/trouble.ts";
 import { type CephImage, sayLabel } from "../../../daemons/image/daemon-images.ts";
+import { exceededLimits } from "../../../daemons/pod/quota-use.ts";
 import { sayFault } from "../../../hazards/version-rules.ts";
 import { jobRetryMs } from "../../../kube/index.ts";
-import { plural, sayObjects } from "../../../text.ts";
+import { counted, plural, sayObjects } from "../../../text.ts";
 import { names } from "../pass/names.ts";
 import type { ConditionReason } from "../pass/reasons.ts";
 import type { NewestImage, RunningType, Trial, Unanswered, VersionRefusal } from "./decide.ts";
@@ -39,12 +41,21 @@ export function sayTrial(
   now: number,
 ): string {
   const troubled = open.flatMap(({ name, hostname, trouble }) =>
-    trouble ? { object: `Job ${name} on ${hostname}`, trouble } : [],
+    trouble
+      ? { object: `Job ${name} on ${hostname}`, trouble: withRemedyOfTrial(trouble, left) }
+      : [],
+  );
+  const lacksPod = open.some(
+    ({ trouble, isRejected }) =>
+      isRejected === true || trouble?.code === "noPod" || trouble?.code === "unschedulable",
   );
   const are = plural(down.length, "is not ready; bring it back", "are not ready; bring them back");
   return [
     `Trying the image of Ceph ${sayLabel(label)} on each node before the update: ${nodes - left} of ${nodes} have run it`,
     ...sayTroubles(troubled, now),
+    ...(lacksPod
+      ? ["to update without these Jobs and without Ceph's checks, set skipUpgradeChecks"]
+      : []),
     ...(down.length === 0
       ? []
       : [`${sayObjects(down)} ${are}, or set continueUpgradeAfterChecksEvenIfNotHealthy`]),
@@ -169,3 +180,17 @@ export function sayOtherVersions(
 }
 
 const sayVersion = (version: CephVersion): string => sayLabel(formatCephVersion(version));
+
+/**
+ * A trial is bound to its node and requests little already, so the usual remedies for a lack of room
+ * do not work. `left`: the number of nodes that have yet to run the image.
+ */
+function withRemedyOfTrial(trouble: Trouble, left: number): Trouble {
+  const { code, detail = "" } = trouble;
+  if (code === "unschedulable" && lacksRoom(detail))
+    return { ...trouble, help: "make room for one more Pod on that node" };
+  // unlike `pods`, `count/pods` includes the finished Pods, which stay until their nodes are updated
+  if (exceededLimits(detail).some(({ resource }) => resource === "count/pods"))
+    return { ...trouble, help: `the quota needs room for ${counted(left, "more Pod")}: raise it` };
+  return trouble;
+}

@@ -3,6 +3,7 @@
 
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
 import { troubleOfWrite } from "../../../daemons/diagnosis/rejection-trouble.ts";
+import { wasInterrupted } from "../../../daemons/image/image-trial.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { applier, fieldManager } from "../../../daemons/names.ts";
@@ -21,8 +22,8 @@ import { versionFields } from "../pods/daemon-types.ts";
 import type { Unanswered } from "./decide.ts";
 
 /**
- * Starts the Job. It deletes one that failed, lost its answer or has another image; the next pass
- * then starts a new one.
+ * Starts the Job. It deletes one that failed, lost its Pod or its answer, or has another image; the
+ * next pass then starts a new one.
  */
 export async function keepAsking(
   world: World,
@@ -38,9 +39,13 @@ export async function keepAsking(
   }
   const isOther =
     requestedImageOf(job) !== world.context.spec.image || isOutdated(job, wanted, world, applier);
+  if (isOther || wasInterrupted(job, world.pods)) {
+    await removeJob(act, job);
+    return {};
+  }
   const againMs = retryAfter(job, world.now);
-  if (isOther || againMs === 0 || (job.status?.succeeded && !isAnswered)) await removeJob(act, job);
-  return isOther ? {} : { trouble: jobTrouble(world, job, versionFields), againMs };
+  if (againMs === 0 || (job.status?.succeeded && !isAnswered)) await removeJob(act, job);
+  return { trouble: jobTrouble(world, job, versionFields), againMs };
 }
 
 /** Deletes a Job with its Pod. */

@@ -36,7 +36,7 @@ import {
   sayUnchecked,
   sayUnsupported,
 } from "./explain.ts";
-import { keepAsking } from "./jobs.ts";
+import { keepAsking, removeJob } from "./jobs.ts";
 import {
   beforeNewRelease,
   besideUpdate,
@@ -123,7 +123,13 @@ async function detect(world: World, act: Act): Promise<{ found?: FoundVersion; o
     found !== undefined &&
     (found.hasCrash !== undefined || spec.crashCollector.disable) &&
     (found.hasExporter !== undefined || spec.monitoring.metricsDisabled);
-  if (enough) return { found, outcome: done };
+  if (enough) {
+    // the Job has no deadline, so one with a mistyped image would try to pull that for ever
+    const isAbandoned =
+      job !== undefined && requestedImageOf(job) !== spec.image && !job.status?.succeeded;
+    if (isAbandoned) await removeJob(act, job);
+    return { found, outcome: done };
+  }
   const asked = await ask(world, act, reported !== undefined);
   return found === undefined ? { outcome: asked } : { found, outcome: done };
 }

@@ -1,9 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
+import { limitRangeOf, quotaOf } from "../../../../test/support/namespace-limits.ts";
 import { objectOf, storeSpec } from "../../../../test/support/store-objects.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
-import { Deployment, Job, Node, Pod } from "../../../kube/kinds.ts";
+import { markOsdsOut } from "../../../ceph/commands/osd.ts";
+import { Deployment, Job, LimitRange, Node, Pod, ResourceQuota } from "../../../kube/kinds.ts";
 import { powerAnnotation } from "../../../simkube/index.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
@@ -311,7 +313,7 @@ describe("the image of a patch release", () => {
 
   test.each([
     ["does not reach a daemon that only lacks its node", {}, [old]],
-    ["reaches it beside another change", { annotations: { mon: { team: "x" } } }, [patch, old]],
+    ["does not reach it beside another change", { annotations: { mon: { team: "x" } } }, [old]],
   ])("%s", async (_name, alongside, images) => {
     const world = await start();
     await detect(world);
@@ -323,6 +325,146 @@ describe("the image of a patch release", () => {
     await change(world, alongside, 8);
 
     expect(await monImages(world)).toEqual(images);
+  });
+
+  const cannotRun = (world: TestWorld, nodes: readonly string[]) =>
+    world.sim.faults.onStart(({ spec }, { metadata: { name = "" } }) =>
+      spec?.containers[0]?.image === patch && nodes.includes(name)
+        ? { type: "crash", exitCode: 127 }
+        : undefined,
+    );
+  /** The Pods with these labels crash from now on, unless they have the annotation `cure`. */
+  const breakDaemon = async (world: TestWorld, label: string, value: string) => {
+    world.sim.faults.onStart(({ metadata }) =>
+      metadata.labels?.[label] === value && metadata.annotations?.["cure"] === undefined
+        ? { type: "crash", exitCode: 1 }
+        : undefined,
+    );
+    const [pod] = await world.kube.list(Pod, { labels: { [label]: value } });
+    world.sim.controllers.crash({ ...key, name: pod?.metadata.name ?? "" }, "abort");
+  };
+
+  test.each([
+    ["cannot pull", cannotPull],
+    ["fails to run", cannotRun],
+  ])("is no part of a cure on a node that %s it", async (_name, spoil) => {
+    const world = await start();
+    await detect(world);
+    const end = spoil(world, Object.keys(devices));
+    await change(world, {}, 2);
+    await breakDaemon(world, "mon", "a");
+
+    // a failed trial is repeated several times meanwhile
+    await change(world, {}, 12);
+    expect(await monImages(world)).toEqual([old]);
+
+    await change(world, { annotations: { mon: { cure: "yes" } } }, 3);
+    expect(await monImages(world)).toEqual([old]);
+    expect(await unready(world)).toEqual([]);
+
+    end();
+    await change(world, {}, 40);
+    expect(await monImages(world)).toEqual([patch]);
+    expect(await trialJobs(world)).toEqual([]);
+  });
+
+  test("does not reach an OSD that is out, while its node cannot pull it", async () => {
+    const world = await startNine();
+    cannotPull(world, ["node9"]);
+    await change(world, { cephVersion: { image: patch } }, 30);
+    const behind = await osdsBehind(world);
+    const id = behind[0]?.replace("rook-ceph-osd-", "") ?? "";
+
+    await breakDaemon(world, "ceph-osd-id", id);
+    await markOsdsOut(world.ceph.admin(), [Number(id)]);
+    await change(world, {}, 6);
+
+    expect(await osdsBehind(world)).toEqual([`rook-ceph-osd-${id}`]);
+    expect(await said(world)).toContain(
+      `osd.${id} waits: its node node9 has not run the new image`,
+    );
+  });
+
+  test("is tried again at once, and without a fault, if a drain evicts the trial", async () => {
+    const world = await start();
+    await detect(world);
+    const end = world.sim.faults.onStart(({ spec }) =>
+      spec?.containers[0]?.name === "cmd-reporter" ? { type: "hang" } : undefined,
+    );
+    await change(world, {}, 1);
+    const ofTrial = { labels: { "job-name": "rook-ceph-detect-version-node2" } };
+    const [evicted] = await world.kube.list(Pod, ofTrial);
+    await world.kube.delete(Pod, { ...key, name: evicted?.metadata.name ?? "" });
+    await world.clock.advance(100);
+    end();
+
+    await change(world, {}, 2);
+
+    expect(messages(world) + (await said(world))).not.toContain("backoff limit");
+    const pods = await world.kube.list(Pod, ofTrial);
+    expect(pods.map(({ status }) => status?.phase)).toEqual(["Succeeded"]);
+  });
+
+  describe("with the chart's resources for the Jobs", () => {
+    const requests = { cpu: "500m", memory: "100Mi" };
+    const ofChart = { "cmd-reporter": { limits: { memory: "1Gi" }, requests } };
+    const requestsOfTrial = async (world: TestWorld) => {
+      const job = await world.kube.get(Job, { ...key, name: "rook-ceph-detect-version-node3" });
+      return job?.spec?.template.spec?.containers[0]?.resources?.requests;
+    };
+
+    test("is tried with small requests, and never with more than those of the spec", async () => {
+      const world = await start();
+      const resources = { "cmd-reporter": { requests: { ...requests, cpu: "1m" } } };
+
+      await change(world, { cephVersion: { image: patch }, resources }, 3);
+
+      expect(await requestsOfTrial(world)).toEqual({ cpu: "1m", memory: "16Mi" });
+    });
+
+    test("is tried with the requests of the spec if a LimitRange refuses small ones", async () => {
+      const world = await start();
+      const min = { cpu: "50m", memory: "32Mi" };
+      await world.kube.create(LimitRange, limitRangeOf(key.namespace, "floor", { min }));
+
+      await change(world, { cephVersion: { image: patch }, resources: ofChart }, 3);
+      expect(await requestsOfTrial(world)).toEqual(requests);
+
+      await change(world, {}, 25);
+      expect(await monImages(world)).toEqual([patch]);
+      expect(await osdsBehind(world)).toEqual([]);
+    });
+  });
+
+  test("says how many Pods a quota must allow for the trials, and goes on with that many", async () => {
+    const world = await start();
+    await detect(world);
+    const { length: used } = await world.kube.list(Pod);
+    const allow = (more: number) => quotaOf(key.namespace, { "count/pods": String(used + more) });
+    await world.kube.create(ResourceQuota, allow(0));
+
+    await change(world, {}, 4);
+    expect(await said(world)).toMatch(
+      /has no Pod.*the quota needs room for 3 more Pods.*set skipUpgradeChecks/,
+    );
+
+    await world.kube.mergePatch(ResourceQuota, { ...key, name: "team" }, { spec: allow(3).spec });
+    await change(world, {}, 30);
+    expect(await osdsBehind(world)).toEqual([]);
+  });
+
+  test("leaves no Job behind if no node can pull it, and the user goes back", async () => {
+    const world = await start();
+    cannotPull(world, ["node1", "node2", "node3"]);
+    await change(world, { cephVersion: { image: patch } }, 3);
+    expect(await world.names(Job)).toContain("rook-ceph-detect-version");
+
+    // without agents, the daemons tell all that the Job would
+    const noAgents = { crashCollector: { disable: true }, monitoring: { metricsDisabled: true } };
+    await change(world, { cephVersion: { image: old }, ...noAgents }, 3);
+
+    const images = (await world.kube.list(Pod)).map(({ spec }) => spec?.containers[0]?.image);
+    expect(images).not.toContain(patch);
   });
 
   test("keeps a gateway on its old image until its own node has run the new one", async () => {

@@ -1,21 +1,32 @@
 // The Jobs that try a new image on each node, before the roll-outs stop a daemon there.
 
 import { jobTrouble } from "../../../daemons/diagnosis/job-trouble.ts";
+import { limitRangeRefusal } from "../../../daemons/diagnosis/remedy-for.ts";
 import { type CephImage, daemonFinder } from "../../../daemons/image/daemon-images.ts";
-import { nodesToTry, triedOn } from "../../../daemons/image/image-trial.ts";
+import { hasFailedItself, nodesToTry, triedOn } from "../../../daemons/image/image-trial.ts";
 import { requestedImageOf } from "../../../daemons/image/requested-image.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
+import { exceededLimits } from "../../../daemons/pod/quota-use.ts";
 import { hostnameOf, isNodeReady } from "../../../daemons/pod/schedulable-nodes.ts";
-import { Deployment, jobEnd, jobRetryMs, type Node, type Stored } from "../../../kube/index.ts";
+import { tryPod } from "../../../daemons/rollout/pod-refusal.ts";
+import {
+  Deployment,
+  type Job,
+  jobRetryMs,
+  type Node,
+  retryAfter,
+  type Stored,
+} from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import { blocked, done, type Outcome, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
+import { settingsOf } from "../pods/component-settings.ts";
 import { versionFields } from "../pods/daemon-types.ts";
-import { versionJob } from "./build.ts";
-import type { Trial } from "./decide.ts";
+import { type TrialOptions, trialName, versionJob } from "./build.ts";
+import type { OpenTrial, Trial } from "./decide.ts";
 import { sayTrial } from "./explain.ts";
 import { keepAsking, removeJob } from "./jobs.ts";
 
@@ -55,10 +66,10 @@ export async function tryOnNodes(
     .filter((node) => !tried.has(hostnameOf(node)))
     .map((node) => {
       const hostname = hostnameOf(node);
-      const wanted = versionJob(context, hostname);
-      const { name } = wanted.metadata;
-      const job = named(jobs, name).find((each) => requestedImageOf(each) === context.spec.image);
-      return { hostname, name, wanted, job, isReady: isNodeReady(node) };
+      const job = named(jobs, trialName({ hostname })).find(
+        (each) => requestedImageOf(each) === context.spec.image,
+      );
+      return { hostname, job, isReady: isNodeReady(node) };
     });
   const begun = left.filter(({ isReady, job }) => isReady && job !== undefined);
   const next = left
@@ -66,24 +77,72 @@ export async function tryOnNodes(
     .slice(0, Math.max(0, mostAtOnce(nodes.length) - begun.length));
   // an old view may lack both the daemons' new image, and the Jobs that were deleted for it
   const behind = next.length === 0 ? [] : await hostnamesBehindNow(world, act);
-  const open: Trial["open"][number][] = [];
-  for (const { name, hostname, wanted } of [
-    ...begun,
-    ...next.filter(({ hostname }) => behind.includes(hostname)),
-  ])
-    open.push({ name, hostname, ...(await keepAsking(world, act, wanted, false)) });
+  const due = [...begun, ...next.filter(({ hostname }) => behind.includes(hostname))];
+  const isSmall = due[0] !== undefined && (await allowsSmallRequests(world, act, due[0].hostname));
+  const open: OpenTrial[] = [];
+  for (const { hostname, job } of due)
+    open.push(await keepTrying(world, act, { hostname, isSmall }, job));
   const down: string[] = [];
-  for (const { name, hostname, job } of left.filter(({ isReady }) => !isReady))
-    if (job === undefined || jobEnd(job, "Failed") === undefined) down.push(hostname);
-    else
-      open.push({
-        name,
-        hostname,
-        trouble: jobTrouble(world, job, versionFields),
-        againMs: jobRetryMs,
-      });
+  for (const { hostname, job } of left.filter(({ isReady }) => !isReady))
+    if (job !== undefined && hasFailedItself(job, world.pods))
+      open.push(failedTrial(world, job, hostname));
+    else down.push(hostname);
   return { nodes: nodes.length, left: left.length, open, down };
 }
+
+/**
+ * The daemons may have left little room on their nodes, so a trial requests little. But a LimitRange
+ * or a policy may refuse that, and accept the requests of the spec.
+ */
+async function allowsSmallRequests(
+  { context }: World,
+  { kube }: Act,
+  hostname: string,
+): Promise<boolean> {
+  if (settingsOf(context, "cmdreporter").resources === undefined) return true;
+  const refusalOf = async (isSmall: boolean) => {
+    const { why } = await tryPod(kube, versionJob(context, { hostname, isSmall }));
+    // the quotas are checked last, so a Pod that exceeds one has passed everything else
+    return why !== undefined && exceededLimits(why).length === 0 ? why : undefined;
+  };
+  const refusal = await refusalOf(true);
+  if (refusal === undefined) return true;
+  if (limitRangeRefusal.test(refusal)) return false;
+  // a policy that refuses both may concern only the operator, who asks here
+  return (await refusalOf(false)) !== undefined;
+}
+
+/**
+ * Runs the trial of one node, whose first Job is `first`. If that has failed, it stays until another
+ * Job succeeds: without it, a cure between two attempts would give a daemon the image.
+ */
+async function keepTrying(
+  world: World,
+  act: Act,
+  options: TrialOptions,
+  first: Stored<Job> | undefined,
+): Promise<OpenTrial> {
+  const { hostname } = options;
+  const run = async (isRetry: boolean): Promise<OpenTrial> => {
+    const wanted = versionJob(world.context, { ...options, isRetry });
+    const unanswered = await keepAsking(world, act, wanted, false);
+    return { name: wanted.metadata.name, hostname, ...unanswered };
+  };
+  if (first === undefined || !hasFailedItself(first, world.pods)) return run(false);
+  const failed = failedTrial(world, first, hostname);
+  const againMs = retryAfter(first, world.now);
+  if (againMs !== 0) return { ...failed, againMs };
+  const retry = await run(true);
+  const hasNews = retry.trouble !== undefined && retry.trouble.detail !== failed.trouble?.detail;
+  return { ...(hasNews ? retry : failed), againMs: retry.againMs ?? jobRetryMs };
+}
+
+const failedTrial = (world: World, job: Stored<Job>, hostname: string): OpenTrial => ({
+  name: job.metadata.name,
+  hostname,
+  trouble: jobTrouble(world, job, versionFields),
+  againMs: jobRetryMs,
+});
 
 /** The nodes with daemons that lack the wanted image in the API server. */
 async function hostnamesBehindNow(world: World, { live }: Act): Promise<string[]> {
@@ -135,7 +194,7 @@ const nextAttemptMs = ({ open }: Trial): number =>
 
 /**
  * Deletes the Jobs of `tryOnNodes`, except those on the nodes that still need them. A finished Job
- * may count against a quota.
+ * may count against a quota. A node that has run the image needs only the Job that shows this.
  */
 export async function endTrials(
   world: World,
@@ -143,8 +202,12 @@ export async function endTrials(
   needing: readonly Stored<Node>[],
 ): Promise<void> {
   const kept = new Set(needing.map(hostnameOf));
-  for (const job of world.jobs)
-    if (isTrial(job.metadata.name) && !kept.has(boundTo(job) ?? "")) await removeJob(act, job);
+  const tried = triedOn(world.jobs, world.context.spec.image);
+  for (const job of world.jobs.filter(({ metadata }) => isTrial(metadata.name))) {
+    const hostname = boundTo(job) ?? "";
+    const isSuperseded = tried.has(hostname) && !job.status?.succeeded;
+    if (!kept.has(hostname) || isSuperseded) await removeJob(act, job);
+  }
 }
 
 /** Whether a Job of this name is one of `tryOnNodes`. */

@@ -176,9 +176,9 @@ function planParameters(
   const actions: PoolAction[] = [];
   const remarks: SettingsRemark[] = [];
   const wanted = wantedSettings(spec);
-  const autoscales = (wanted.get("pg_autoscale_mode") ?? pool.pg_autoscale_mode) === "on";
+  const autoscales = (wanted.get("pg_autoscale_mode")?.value ?? pool.pg_autoscale_mode) === "on";
   const resized = changesSize(pool, spec);
-  for (const [name, value] of wanted) {
+  for (const [name, { value, field }] of wanted) {
     if (name === "min_size" && lacksSite(pool)) continue;
     const target =
       name === "pg_num"
@@ -203,7 +203,7 @@ function planParameters(
         : sameSetting(String(is), value);
     // when the size changes, Ceph changes min_size too
     if (!isSo || (name === "min_size" && resized))
-      actions.push({ type: "set", name, value, field: fieldOf(name, spec) });
+      actions.push({ type: "set", name, value, field });
   }
   return { actions, remarks };
 }
@@ -211,11 +211,6 @@ function planParameters(
 function sameSetting(left: string, right: string): boolean {
   const bool = (text: string) => (text === "true" ? "1" : text === "false" ? "0" : text);
   return sameValue(bool(left), bool(right));
-}
-
-function fieldOf(name: string, { parameters }: PoolSpec): string {
-  if (parameters?.[name] !== undefined) return `parameters.${name}`;
-  return name === "compression_mode" ? "compressionMode" : "replicated.targetSizeRatio";
 }
 
 /** The spec's quota in bytes: 0 for no limit, and undefined if the spec leaves it as it is. */

@@ -80,6 +80,17 @@ describe("golden files", () => {
     ]);
   });
 
+  test("stay as they are if a new workload comes before those whose start it shares", () => {
+    const [create, ...later] = entries;
+    const added = ["add", entryOf(withPool, withPool)] as const;
+    const more = new Map([...(create ? [create] : []), added, ...later]);
+
+    const after = layOut(standard, more, new Set(texts.keys()));
+
+    const changed = [...after.keys()].filter((file) => after.get(file) !== texts.get(file));
+    expect(changed).toEqual(["add.txt", "costs.tsv"]);
+  });
+
   test("refuse the workloads that depend on a file with a merge conflict, and no others", async () => {
     const files = await filesWith({ "create.txt": conflict });
     await expect(files.read("edit")).rejects.toThrow(

@@ -8,6 +8,7 @@ export const costsFile = "costs.tsv";
  */
 export const standardFile = "starts/standard-cluster.txt";
 export const fileOfWorkload = (name: string): string => `${name}.txt`;
+const fileOfStart = (name: string): string => `starts/${name}.txt`;
 
 const baseHead = "Differences from ";
 
@@ -29,22 +30,32 @@ interface Start {
 }
 
 /**
- * The text of each golden file by its path. Workloads with equal starts share one file, which is
- * named after the first of them and shows the difference from the nearest earlier start. A file
- * refers only to earlier ones.
+ * The text of each golden file by its path. Workloads with equal starts share one file, which shows
+ * the difference from the nearest earlier start. A file refers only to earlier ones.
+ *
+ * A start is named after one of its workloads: the one whose start is among the `present` files, or
+ * else the first. So a new workload renames no start.
  */
 export function layOut(
   standard: EndState,
   entries: ReadonlyMap<string, GoldenEntry>,
+  present: ReadonlySet<string> = new Set(),
 ): Map<string, string> {
   const root: Start = { file: standardFile, state: standard };
   const starts = [root];
   const files = new Map([[standardFile, writeEnd(standard)]]);
   const show = createShower(root);
   const rows: string[] = [];
+  const named = [...entries]
+    .map(([name, { start }]) => ({ file: fileOfStart(name), state: start }))
+    .filter(({ file }) => present.has(file));
+  const newStart = (name: string, state: EndState): Start => {
+    const kept = named.find((start) => distanceBetween(state, start.state) === 0);
+    return { file: kept?.file ?? fileOfStart(name), state };
+  };
   for (const [name, { golden, start: state }] of entries) {
     const nearest = nearestStart(starts, state) ?? { start: root, distance: 1 };
-    const start = nearest.distance === 0 ? nearest.start : { file: `starts/${name}.txt`, state };
+    const start = nearest.distance === 0 ? nearest.start : newStart(name, state);
     if (nearest.distance > 0) {
       files.set(start.file, [...show(start.file, state, nearest.start), ""].join("\n"));
       starts.push(start);
@@ -85,10 +96,14 @@ function nearestStart(
   starts: readonly Start[],
   state: EndState,
 ): { start: Start; distance: number } | undefined {
-  const distanceTo = (other: EndState) =>
-    [...state].filter(([thing, text]) => other.get(thing) !== text).length +
-    [...other.keys()].filter((thing) => !state.has(thing)).length;
   return starts
-    .map((start) => ({ start, distance: distanceTo(start.state) }))
+    .map((start) => ({ start, distance: distanceBetween(state, start.state) }))
     .sort((a, b) => a.distance - b.distance)[0];
+}
+
+/** The number of things in which two states differ. */
+function distanceBetween(state: EndState, other: EndState): number {
+  const changed = [...state].filter(([thing, text]) => other.get(thing) !== text);
+  const missing = [...other.keys()].filter((thing) => !state.has(thing));
+  return changed.length + missing.length;
 }

@@ -1,3 +1,4 @@
+import { readdir } from "node:fs/promises";
 import { beginningOf, optionsOf } from "./beginnings.ts";
 import { askEachCluster } from "./clusters.ts";
 import { clusterOf, createCrashWorld } from "./crash-world.ts";
@@ -61,7 +62,8 @@ async function main(args: readonly string[]): Promise<void> {
     if (kept === undefined) recorded += 1;
     entries.set(workload.name, kept ?? (await record(workload, standard)));
   }
-  await writeGoldenFiles(folder, layOut(standard, entries));
+  const present = new Set(await readdir(folder, { recursive: true }));
+  await writeGoldenFiles(folder, layOut(standard, entries, present));
   process.stdout.write(
     `recorded ${recorded} of ${workloads.length} workloads; look at git diff before you commit\n`,
   );

@@ -58,6 +58,9 @@ export async function chartFiles(): Promise<Readonly<Record<string, string>>> {
   };
 }
 
+/** With one value in a line, git can show and merge changes. Helm stores the files, so the indentation is small. */
+const jsonLines = (value: unknown): string => `${JSON.stringify(value, undefined, 1)}\n`;
+
 /**
  * The schema of a chart's values, and what its templates need to know about them: Helm hides
  * values.yaml and the schema from them.
@@ -70,9 +73,9 @@ async function valueFiles(
   const examples: unknown = parse(await textOf(`test/charts/all-values/${chart}.yaml`));
   const types = valueTypes({ defaults, examples, fields });
   return {
-    [`charts/${chart}/values.schema.json`]: `${JSON.stringify(valuesSchema(types))}\n`,
-    [`charts/${chart}/files/value-types.json`]: `${JSON.stringify(types)}\n`,
-    [`charts/${chart}/files/value-defaults.json`]: `${JSON.stringify(defaults)}\n`,
+    [`charts/${chart}/values.schema.json`]: jsonLines(valuesSchema(types)),
+    [`charts/${chart}/files/value-types.json`]: jsonLines(types),
+    [`charts/${chart}/files/value-defaults.json`]: jsonLines(defaults),
     // Helm adds `global` if the chart is part of another one
     [`charts/${chart}/files/value-names.yaml`]: stringify({ ...namesOf(types), global: {} }),
   };

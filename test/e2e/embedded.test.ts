@@ -107,6 +107,14 @@ describe("the embedded cluster, with kubectl", () => {
     expect(await run(process.execPath, [...tools, "ceph", "-s"])).toContain("health: HEALTH_OK");
   });
 
+  test.each(["probe", "recover"])("%s says that it needs real nodes", async (command) => {
+    const args = [command, "--dry-run", "--kubeconfig", demo.kubeconfig];
+
+    await expect(run(process.execPath, [join(top, "dist/main.mjs"), ...args])).rejects.toThrow(
+      `jackdaw ${command} needs real nodes`,
+    );
+  });
+
   test("create and auth can-i work, and an unknown kind is named", async () => {
     const kubectl = (line: string) => demo.kubectl(line.split(" "));
     await kubectl("create namespace team");

@@ -15,6 +15,7 @@ import { readTimeout, SettingsError, type Switches, type Texts } from "../../fra
 import { confirmationFor, screenOf } from "../../frame/terminal.ts";
 import { chooseNamespace } from "../../shared/cluster/clusters.ts";
 import { withKubernetes } from "../../shared/cluster/connect.ts";
+import { refuseSimulatedNodes } from "../../shared/cluster/simulated-nodes.ts";
 import { findRuns } from "./clean-up.ts";
 import { observeSite } from "./observe.ts";
 import { type Choices, makePlan, type Plan } from "./plan.ts";
@@ -177,6 +178,7 @@ export async function runProbe(flags: ProbeFlags, io: Io): Promise<number> {
   const confirm = confirmationFor(flags, { stdin: io.stdin, stdout });
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-probe" }, async (connection) => {
     const { clock, connector, credentials } = connection;
+    await refuseSimulatedNodes(connection.kube, `${io.program} probe`);
     const namespace = await chooseNamespace(connection, flags.namespace);
     const userAgent = `jackdaw-probe/${version}`;
     const reader = createTextReader({

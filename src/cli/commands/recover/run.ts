@@ -6,6 +6,7 @@ import { confirmationFor } from "../../frame/terminal.ts";
 import { readBackup } from "../../shared/backups/files.ts";
 import type { Backup } from "../../shared/backups/format.ts";
 import { withKubernetes } from "../../shared/cluster/connect.ts";
+import { refuseSimulatedNodes } from "../../shared/cluster/simulated-nodes.ts";
 import { namespaceOf } from "../../shared/settings/settings.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
@@ -89,6 +90,7 @@ export async function runRecover(
     options,
     { env, agent: "jackdaw-recover" },
     async ({ kube, credentials, connector, clock }) => {
+      await refuseSimulatedNodes(kube, `${program} recover`);
       const say = (line: string) =>
         void stdout.write(
           `${printable(line.replaceAll(/jackdaw(?= recover| status)/g, () => program))}\n`,

@@ -112,10 +112,9 @@ test("an operator that watches one namespace neither reads nor changes the clust
 
   const asked = await runIn("other", world);
 
-  expect(asked.filter((each) => !each.startsWith("other "))).toEqual([]);
-  expect(asked).toEqual(
-    expect.arrayContaining(operatorKinds.map(({ kind }) => `other ${kind.kind}`)),
-  );
+  expect(asked.filter((each) => !each.startsWith("other "))).toEqual(["* ObjectBucketClaim"]);
+  const confined = operatorKinds.filter(({ kind }) => kind.kind !== "ObjectBucketClaim");
+  expect(asked).toEqual(expect.arrayContaining(confined.map(({ kind }) => `other ${kind.kind}`)));
   expect((await world.cluster()).status).toBeUndefined();
   expect(await clientStatus(world, "rook-ceph")).toBeUndefined();
   expect((await clientStatus(world, "other"))?.conditions).toContainEqual(
@@ -123,7 +122,7 @@ test("an operator that watches one namespace neither reads nor changes the clust
   );
 });
 
-test("it makes the cluster of its namespace Ready, and reads of others only which host folders their clusters use", async () => {
+test("it makes the cluster of its namespace Ready, and reads of others only their clusters and bucket claims", async () => {
   const world = await twoNamespaces();
 
   const asked = await runIn("rook-ceph", world);
@@ -131,7 +130,10 @@ test("it makes the cluster of its namespace Ready, and reads of others only whic
   expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   expect(await clientStatus(world, "rook-ceph")).toMatchObject({ phase: "Ready" });
   expect(await clientStatus(world, "other")).toBeUndefined();
-  expect(asked.filter((each) => !each.startsWith("rook-ceph "))).toEqual(["* CephCluster"]);
+  expect(asked.filter((each) => !each.startsWith("rook-ceph "))).toEqual([
+    "* ObjectBucketClaim",
+    "* CephCluster",
+  ]);
 });
 
 test("a blocked deletion is checked every 10 s, and goes on as soon as the object that blocks it is gone", async () => {

@@ -22,6 +22,7 @@ import { heldKinds, withOnDemand } from "./reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconcile/dependencies.ts";
 import type { KindDefinition, ManagedObject } from "./reconcile/kind-definition.ts";
 import { untilTurn } from "./reconcile/take-turns.ts";
+import { isServed, withNamespaceFallback } from "./reconcile/watched-namespace.ts";
 import {
   type ControllerHandle,
   type ControllerManager,
@@ -67,7 +68,7 @@ export interface OperatorParts {
   readonly onCache?: (cache: CachedKube) => void;
   /** The operator's own namespace. */
   readonly namespace: string;
-  /** The only namespace to watch. Defaults to all. */
+  /** The only namespace to watch, except for bucket claims. Defaults to all. */
   readonly watchNamespace?: string | undefined;
   /** Identity of this process in the leader election; without it there is no election. */
   readonly identity?: string;
@@ -146,14 +147,12 @@ export function assembleOperator(parts: OperatorParts): Operator {
     cache: (options) => {
       const cache = createScopedKube({
         ...options,
+        kube: sourceOfCache(options.kube, parts),
         ...withOnDemand(heldKinds(operatorKinds, watchNamespace), operatorKinds, namespace),
         home: CephCluster,
         onRecovered: triggerAll,
       });
-      const ownKinds = operatorKinds.map(({ kind }) => kind);
-      metrics.objects(() =>
-        readReadiness(cache, ownKinds, { namespace: watchNamespace, now: clock.now() }),
-      );
+      metrics.objects(() => readinessOfServed(cache, parts));
       parts.onCache?.(cache);
       return cache;
     },
@@ -178,7 +177,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
   });
   controllers.push(
     ...operatorKinds.map((definition) =>
-      addController(manager, definition, dependencies, looksAgain),
+      addController(manager, definition, dependencies, { looksAgain, watchNamespace }),
     ),
   );
   manager.add(csi);
@@ -222,8 +221,9 @@ function addController(
   manager: ControllerManager,
   definition: KindDefinition,
   dependencies: OperatorDependencies,
-  looksAgain: boolean,
+  { looksAgain, watchNamespace }: { looksAgain: boolean; watchNamespace: string | undefined },
 ) {
+  const reconciler = createReconciler(definition, dependencies);
   const triggers = definition.triggers({
     reader: manager.kube,
     enqueue: (request) => handle.enqueue(request),
@@ -236,11 +236,36 @@ function addController(
     .controller(definition.kind, {
       gatherMs,
       maxConcurrentPerNamespace,
+      allNamespaces: definition.isWatchedEverywhere === true,
       intervalMs: looksAgain ? intervalOf(manager, definition, dependencies.clock) : undefined,
     })
     .triggeredBy(...triggers)
-    .reconcileRequests(createReconciler(definition, dependencies));
+    .reconcileRequests({
+      reconcile: async (request, signal) =>
+        (await isServed(definition, manager.kube, request, watchNamespace))
+          ? reconciler.reconcile(request, signal)
+          : {},
+    });
   return handle;
+}
+
+/** The client from which the cache lists and watches. */
+function sourceOfCache(kube: Kube, { watchNamespace: namespace, log }: OperatorParts): Kube {
+  if (namespace === undefined) return kube;
+  const kinds = operatorKinds.filter((each) => each.isWatchedEverywhere).map(({ kind }) => kind);
+  return withNamespaceFallback(kube, { kinds, namespace, log });
+}
+
+/** For the metrics: how long each object that this operator serves has not been Ready. */
+async function readinessOfServed(cache: CachedKube, { watchNamespace, clock }: OperatorParts) {
+  const served = [];
+  for (const definition of operatorKinds) {
+    const namespace = definition.isWatchedEverywhere ? undefined : watchNamespace;
+    const all = await readReadiness(cache, [definition.kind], { namespace, now: clock.now() });
+    for (const each of all)
+      if (await isServed(definition, asStored(cache), each, watchNamespace)) served.push(each);
+  }
+  return served;
 }
 
 /** Returns the function for the milliseconds until an object's periodic pass. */

@@ -196,6 +196,11 @@ export interface KindDefinition<
    * function is missing or returns undefined.
    */
   findClusterNamespace?(kube: StoredReader, object: T): Promise<string | undefined>;
+  /**
+   * Whether an operator that watches one namespace still watches this kind in all. It then serves
+   * the objects whose CephCluster is in that namespace.
+   */
+  readonly isWatchedEverywhere?: true;
   /** Runs one pass. Idempotent. Throws the errors of Ceph and Kubernetes. */
   work(holding: Holding<T>): Promise<Worked<T, Own>>;
   /** Called when the object no longer exists. */

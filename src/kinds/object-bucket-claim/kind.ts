@@ -65,6 +65,7 @@ export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
     const source = await sourceOf(kube, claim);
     return source === "foreign" || "type" in source ? undefined : source.store.namespace;
   },
+  isWatchedEverywhere: true,
   work: workOnClaim,
 };
 

@@ -13,7 +13,7 @@ const required: readonly string[] = ["CephCluster", "Node"];
 
 /**
  * All kinds that the reconcilers of these kinds read, each one once. `watchNamespace` is the only
- * namespace to watch, if set.
+ * namespace to watch, if set, except for kinds that are watched everywhere.
  */
 export function heldKinds(
   operatorKinds: readonly KindDefinition[],
@@ -26,10 +26,12 @@ export function heldKinds(
   const inHomes = merged(reads.filter(({ where }) => where === "homes"));
   return {
     kinds: [
-      ...operatorKinds.map(({ kind, indexes }) => ({
+      ...operatorKinds.map(({ kind, indexes, isWatchedEverywhere }) => ({
         kind,
         ...(indexes && { indexes }),
-        ...(watchNamespace === undefined ? {} : { namespace: watchNamespace }),
+        ...(watchNamespace === undefined || isWatchedEverywhere
+          ? {}
+          : { namespace: watchNamespace }),
       })),
       ...merged(reads.filter(({ where }) => where === "everywhere")).map(({ kind }) => ({ kind })),
       // an operator that is newer than its CRDs or rights goes on managing the other kinds

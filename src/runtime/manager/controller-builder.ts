@@ -47,6 +47,11 @@ export interface ControllerSettings<T extends KubeObject>
   /** False leaves out the right to the status of the kind, for a controller that writes none. */
   readonly writesStatus?: boolean;
   /**
+   * True reconciles objects of all namespaces, even if the manager watches only one. The manager
+   * then needs a `cache` that has the kind in all namespaces, and `rules` does not widen its rights.
+   */
+  readonly allNamespaces?: boolean;
+  /**
    * Milliseconds between passes, for changes that no watch reports. Undefined: only triggers cause
    * passes.
    */
@@ -257,6 +262,7 @@ function register<T extends KubeObject>(
     intervalMs,
     when: _when,
     writesStatus: _writesStatus,
+    allNamespaces = false,
     ...settings
   }: ControllerSettings<T>,
   triggers: readonly Trigger[],
@@ -264,7 +270,7 @@ function register<T extends KubeObject>(
   deps: BuilderDependencies,
 ): ControllerHandle {
   const { kube, clock, random, log, metrics } = deps;
-  const only = kind.namespaced ? deps.namespace : undefined;
+  const only = kind.namespaced && !allNamespaces ? deps.namespace : undefined;
   // the cache would read other namespaces from the API server, and a pass would change them
   const isWatched = ({ namespace }: Request) => only === undefined || namespace === only;
   const intervalFor = async (request: Request) => {

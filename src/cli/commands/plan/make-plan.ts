@@ -31,6 +31,7 @@ import { createReconciler } from "../../../reconcile/create-reconciler.ts";
 import { heldKinds } from "../../../reconcile/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "../../../reconcile/dependencies.ts";
 import { whoIs } from "../../../reconcile/status/report.ts";
+import { isServed } from "../../../reconcile/watched-namespace.ts";
 import type { Condition, EventRecorder } from "../../../runtime/index.ts";
 import {
   createFakeKube,
@@ -167,7 +168,7 @@ export async function makePlan(options: PlanOptions): Promise<Plan> {
     round += 1
   ) {
     seen = store.version() + ceph.commands().length;
-    await reconcileAll(dependencies);
+    await reconcileAll(dependencies, options.namespace);
     restarts.push(...restartPods(typed, clock.now()));
     onProgress({ type: "planning", restarts: restarts.length, questions: ceph.asked() });
     await clock.advance(roundMs);
@@ -245,11 +246,17 @@ async function copyOf({
   ];
   const found = await Promise.all(
     wanted.map(async ({ kind, namespace: of, labels, isOptional }) => {
-      const objects = await kube
-        .list(kind, {
-          ...(of === undefined ? {} : { namespace: of }),
+      const listIn = (place: string | undefined) =>
+        kube.list(kind, {
+          ...(place === undefined ? {} : { namespace: place }),
           ...(labels ? { labels } : {}),
-        })
+        });
+      // like the operator, which may have permissions only in the namespace that it watches
+      const mayConfine = kind.namespaced && of === undefined && namespace !== undefined;
+      const objects = await listIn(of)
+        .catch((error: unknown) =>
+          mayConfine && isKubeError(error, "forbidden") ? listIn(namespace) : Promise.reject(error),
+        )
         .catch((error: unknown) =>
           isOptional === true && isKubeError(error, "notFound", "forbidden")
             ? []
@@ -355,12 +362,18 @@ function dependenciesFor(
 }
 
 /** Runs a pass for each object that the operator reconciles. */
-async function reconcileAll(dependencies: OperatorDependencies): Promise<void> {
+async function reconcileAll(
+  dependencies: OperatorDependencies,
+  watchNamespace: string | undefined,
+): Promise<void> {
   const signal = new AbortController().signal;
   for (const operatorKind of operatorKinds) {
     const reconciler = createReconciler(operatorKind, dependencies);
-    for (const { metadata } of await dependencies.kube.list(operatorKind.kind))
-      await reconciler.reconcile({ namespace: metadata.namespace, name: metadata.name }, signal);
+    for (const { metadata } of await dependencies.kube.list(operatorKind.kind)) {
+      const request = { namespace: metadata.namespace, name: metadata.name };
+      if (await isServed(operatorKind, dependencies.kube, request, watchNamespace))
+        await reconciler.reconcile(request, signal);
+    }
   }
 }
 

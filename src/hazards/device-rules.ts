@@ -33,8 +33,9 @@ export const deviceRules = {
     ...ofCluster,
     level: "remark",
     needs: "field",
-    meaning: "`deviceFilter` has a path, or the name of a device is a pattern.",
-    remedy: "Use `devicePathFilter` for paths, and one of the filters for patterns.",
+    meaning:
+      "`deviceFilter` has a path, a filter has typographic quotes, or the name of a device is a pattern.",
+    remedy: "Use `devicePathFilter` for paths, plain quotes, and one of the filters for patterns.",
     find: unmatchableDevices,
   },
   OsdSettingIgnored: {
@@ -107,8 +108,17 @@ function selectionsOf(cluster: KubeObject) {
   return [{ path: "storage", selection: storage }, ...nodes];
 }
 
+const typographicQuote = /[\u2018-\u201f]/;
+
 function unmatchableDevices(cluster: KubeObject): HazardFinding[] {
-  return selectionsOf(cluster).flatMap(({ path, selection: { deviceFilter, devices } }) => {
+  return selectionsOf(cluster).flatMap(({ path, selection }) => {
+    const { deviceFilter, devices } = selection;
+    const quoted = (["deviceFilter", "devicePathFilter"] as const)
+      .filter((filter) => typographicQuote.test(selection[filter] ?? ""))
+      .map((filter) => ({
+        field: `spec.${path}.${filter}`,
+        message: `${path}.${filter} has typographic quotes, which YAML takes for a part of the pattern; replace them with plain quotes`,
+      }));
     const found = (devices ?? []).flatMap(({ name, fullpath }, index) => {
       const field = `${path}.devices[${index}].name`;
       const isPattern = !fullpath && /[*?^]|\[.*\]/.test(name ?? "");
@@ -120,7 +130,7 @@ function unmatchableDevices(cluster: KubeObject): HazardFinding[] {
         field: `spec.${path}.deviceFilter`,
         message: `${path}.deviceFilter has a path, but is matched with kernel names such as sdb; put paths into devicePathFilter`,
       });
-    return found;
+    return [...quoted, ...found];
   });
 }
 

@@ -46,7 +46,7 @@ export interface FilesResult {
   readonly findings: readonly FileFinding[];
   /** The warnings that a comment or an annotation accepts by their code alone. */
   readonly accepted: readonly FileFinding[];
-  /** The words of comments that accept nothing. */
+  /** The words of comments that accept nothing, in files without a syntax error. */
   readonly staleAcceptances: readonly Acceptance[];
   /** The CephClusters among the objects, without patches. */
   readonly clusters: readonly (Place & { readonly name: string })[];
@@ -121,6 +121,8 @@ export async function checkFiles(
     files,
   );
   const { open, hidden, stale } = applyAcceptances(all, files);
+  // a document with a syntax error has no other findings, which its comments could accept
+  const broken = new Set(all.flatMap(({ type, file }) => (type === "syntax" ? file : [])));
   return {
     files: files.length,
     checked: checked.size,
@@ -129,7 +131,7 @@ export async function checkFiles(
       documents.filter((each) => !checked.has(each) && !sources.has(each)).length,
     findings: open,
     accepted: hidden.map((finding) => ({ ...finding, isHidden: undefined })),
-    staleAcceptances: stale,
+    staleAcceptances: stale.filter(({ file }) => !broken.has(file)),
     clusters: inOrder(clusters, files),
     unchecked: inOrder(
       [

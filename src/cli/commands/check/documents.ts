@@ -40,7 +40,9 @@ export type Parsed = Unread | { readonly isTemplate: boolean; readonly written: 
  */
 export function splitDocuments(file: string, whole: string): DocumentText[] {
   let line = 1;
-  return whole.split(/^(?=---(?:\s|$))/m).flatMap((text) => {
+  return whole.split(/^(?=---(?:\s|$))/m).flatMap((saved) => {
+    // kubectl reads each document like a file, which may begin with a byte order mark
+    const text = saved.replace(/^(---.*\r?\n)\ufeff/, "$1");
     const start = { file, line, column: 1 };
     line += text.split("\n").length - 1;
     return /^(?:---)?[ \t]*(?!---)[^\s#%]/m.test(text) ? [{ text, start }] : [];

@@ -1,4 +1,5 @@
 import { attachmentsOf } from "../api/ceph-cluster/attachments.ts";
+import { optionsOf } from "../api/ceph-cluster/ceph-options.ts";
 import { mclockSwitch, overriddenByMclock } from "../api/ceph-cluster/overridden-by-mclock.ts";
 import { sayHelp } from "../daemons/diagnosis/advice.ts";
 import { hasEnded } from "../daemons/pod/pods.ts";
@@ -95,33 +96,38 @@ function evenMons(cluster: KubeObject): HazardFinding[] {
 }
 
 function mclockOptions(cluster: KubeObject): HazardFinding[] {
-  const options = Object.entries(clusterSpecOf(cluster).cephConfig ?? {}).flatMap(
-    ([section, values]) =>
-      Object.entries(values).map(([key, value]) => ({
-        section,
-        key,
-        name: key.replaceAll(/[ -]/g, "_"),
-        value,
-      })),
-  );
+  const options = optionsOf(clusterSpecOf(cluster)).filter((each) => each.field === "cephConfig");
   const overridden = overriddenByMclock(options);
   const [first] = overridden;
   if (first === undefined) return [];
   const names = [...new Set(overridden.map(({ name }) => name))];
   const message = `${names.join(", ")} ${plural(names.length, "has", "have")} no effect, because Ceph's scheduler mClock chooses the value; to set it, also set ${mclockSwitch} to true in cephConfig.osd`;
-  return [{ field: `spec.cephConfig.${first.section}.${first.key}`, message }];
+  return [{ field: `spec.cephConfig.${first.givenSection}.${first.givenName}`, message }];
 }
 
-/** Rook raises `require_min_compat_client` for these modes. Jackdaw never does. */
+/**
+ * Rook raises `require_min_compat_client` if a module's settings have one of these modes, but not
+ * for an option. Jackdaw never does.
+ */
 function readBalancer(cluster: KubeObject, { operator }: HazardFacts): HazardFinding[] {
-  const effect =
-    operator === "rook"
+  const spec = clusterSpecOf(cluster);
+  const ofModules = (spec.mgr?.modules ?? []).map(({ settings }, index) => ({
+    field: `mgr.modules[${index}].settings.balancerMode`,
+    mode: settings?.balancerMode,
+    isRaised: operator === "rook",
+  }));
+  const ofOptions = optionsOf(spec)
+    .filter(({ name }) => name === "mgr/balancer/mode")
+    .map(({ field, givenSection, givenName, value }) => ({
+      field: `${field}.${givenSection}.${givenName}`,
+      mode: value,
+      isRaised: false,
+    }));
+  return [...ofModules, ...ofOptions].flatMap(({ field, mode, isRaised }) => {
+    if (mode !== "read" && mode !== "upmap-read") return [];
+    const effect = isRaised
       ? "Rook raises require_min_compat_client for it, and volumes that a kernel mounts can hang once Ceph moves a primary OSD"
       : "Ceph balances no reads unless you raise require_min_compat_client, and then volumes that a kernel mounts can hang";
-  return (clusterSpecOf(cluster).mgr?.modules ?? []).flatMap(({ settings }, index) => {
-    const mode = settings?.balancerMode;
-    if (mode !== "read" && mode !== "upmap-read") return [];
-    const field = `mgr.modules[${index}].settings.balancerMode`;
     return [{ field: `spec.${field}`, message: `${field} is ${mode}: ${effect}; use upmap` }];
   });
 }

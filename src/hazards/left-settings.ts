@@ -2,6 +2,7 @@
 
 import { attachmentsOf } from "../api/ceph-cluster/attachments.ts";
 import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { optionsIn } from "../api/ceph-cluster/ceph-options.ts";
 import { type ConfigSetting, settingFor, settingOwner } from "../ceph/commands/config.ts";
 import { visible } from "../ceph/quote.ts";
 import { type Advice, advise, command } from "../daemons/diagnosis/advice.ts";
@@ -57,11 +58,5 @@ export function helpWithLeftNetwork(setting: ConfigSetting): Advice {
   );
 }
 
-function isInSpec(
-  { cephConfig, cephConfigFromSecret }: CephClusterSpec,
-  setting: ConfigSetting,
-): boolean {
-  return [cephConfig, cephConfigFromSecret]
-    .flatMap((sections) => Object.keys(sections?.[settingOwner(setting)] ?? {}))
-    .some((key) => key.trim().replaceAll(/[\s-]+/g, "_") === setting.name);
-}
+const isInSpec = (spec: CephClusterSpec, setting: ConfigSetting): boolean =>
+  optionsIn(spec, settingOwner(setting)).has(setting.name);

@@ -1,5 +1,5 @@
 import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
-import { withUnderscores } from "../ceph/commands/config.ts";
+import { optionsIn } from "../api/ceph-cluster/ceph-options.ts";
 import { formerPgTarget, majorWithMorePgs } from "../ceph/releases.ts";
 import { type KubeObject, parseQuantity } from "../kube/index.ts";
 import { clusterSpecOf, type HazardFacts, type HazardFinding, type HazardRules } from "./hazard.ts";
@@ -40,11 +40,8 @@ function smallOsds(cluster: KubeObject, { cephVersion }: HazardFacts): HazardFin
   return [{ field: `spec.${field}`, message }];
 }
 
-function setsTarget({ cephConfig, cephConfigFromSecret }: CephClusterSpec): boolean {
-  return [cephConfig, cephConfigFromSecret]
-    .flatMap((sections) => Object.keys({ ...sections?.["global"], ...sections?.["mgr"] }))
-    .some((name) => withUnderscores(name) === formerPgTarget.name);
-}
+const setsTarget = (spec: CephClusterSpec): boolean =>
+  optionsIn(spec, "global", "mgr").has(formerPgTarget.name);
 
 /** The requests and limits of memory that apply to OSDs. */
 function memorySettings({ resources, storage }: CephClusterSpec): Setting[] {

@@ -1,4 +1,5 @@
 import type { CephClusterSpec } from "../api/ceph-cluster/ceph-cluster.ts";
+import { optionsOf } from "../api/ceph-cluster/ceph-options.ts";
 import { withDefaults } from "../api/ceph-cluster/defaults.ts";
 import { weightingOf } from "../api/ceph-cluster/osd-settings.ts";
 import { layOutForLosses } from "../capacity/layout.ts";
@@ -69,13 +70,15 @@ function lowWeights(cluster: KubeObject, { use = [] }: HazardFacts): HazardFindi
 
 /** The weights that the spec gives to any of its new OSDs. */
 const weightsIn = onceFor((spec: CephClusterSpec): number[] => {
-  const { storage, cephConfig } = withDefaults(spec);
+  const { storage } = withDefaults(spec);
   const ofDisks = [storage, ...storage.nodes]
     .flatMap((place) => [place, ...place.devices])
     .map(({ config }) => weightingOf([config]));
   const weights = [
     ...[...ofDisks, ...storage.deviceSets].map(({ initialWeight }) => initialWeight),
-    ...Object.values(cephConfig).map((options) => options["osd_crush_initial_weight"]),
+    ...optionsOf(spec).map(({ name, value }) =>
+      name === "osd_crush_initial_weight" ? value : undefined,
+    ),
   ];
   return weights.filter((weight) => weight !== undefined).map(Number);
 });

@@ -1,6 +1,7 @@
 import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
+import { optionsOf } from "../api/ceph-cluster/ceph-options.ts";
 import type { Ceph } from "../ceph/ceph.ts";
-import { configDump, configSet, withUnderscores } from "../ceph/commands/config.ts";
+import { configDump, configSet } from "../ceph/commands/config.ts";
 import type { ConfOption } from "../ceph/conf-options.ts";
 import { missingOptions } from "../ceph/missing-options.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
@@ -13,11 +14,11 @@ import { doNotReconcileLabel } from "../daemons/labels.ts";
 export function creationOptionsOf(cluster: CephCluster): ConfOption[] {
   const isPaused = cluster.metadata.labels?.[doNotReconcileLabel] !== undefined;
   if (isPaused || isExternal(cluster)) return [];
-  return ["global", "mon"].flatMap((section) =>
-    Object.entries(cluster.spec.cephConfig?.[section] ?? {})
-      .map(([name, value]) => ({ section, name: withUnderscores(name), value }))
-      .filter(({ name }) => name.startsWith("osd_pool_default_")),
-  );
+  return ["global", "mon"]
+    .flatMap((section) => optionsOf(cluster.spec, section))
+    .flatMap(({ section, name, value }) =>
+      value !== undefined && name.startsWith("osd_pool_default_") ? { section, name, value } : [],
+    );
 }
 
 /**

@@ -48,6 +48,6 @@ export function clusterDefaultsOf({
 }: CephCluster): Pick<WantedPool, "crushRoot" | "defaults"> {
   return {
     crushRoot: spec.storage?.config?.["crushRoot"] || "default",
-    defaults: poolDefaultsOf(spec.cephConfig),
+    defaults: poolDefaultsOf(spec),
   };
 }

@@ -5,7 +5,8 @@ import type { CephClusterSpec } from "./ceph-cluster.ts";
 
 /** As many as Kubernetes supports. */
 const mostNodes = 5000;
-const mostOptions = 20_000;
+/** The limit for each of the two fields with options of Ceph. */
+export const mostOptions = 20_000;
 
 /**
  * Each pass compiles the expressions. The Job of a node has room for about a quarter of the first

@@ -1,5 +1,6 @@
 import { byHarm, fieldsWithoutEffect, fieldTable } from "../shared/field-table.ts";
 import type { CephClusterSpec } from "./ceph-cluster.ts";
+import { optionsOf } from "./ceph-options.ts";
 import { isUnusableModule } from "./is-unusable-module.ts";
 import { moduleSetting } from "./module-setting.ts";
 import { fieldOfOption } from "./option-fields.ts";
@@ -36,14 +37,10 @@ export function obsoleteFields(spec: CephClusterSpec): string[] {
 
 /** Options in `cephConfig` that have their own field. */
 function overriddenOptions(spec: CephClusterSpec): string[] {
-  return (["cephConfig", "cephConfigFromSecret"] as const).flatMap((map) =>
-    Object.entries(spec[map] ?? {}).flatMap(([section, options]) =>
-      Object.keys(options).flatMap((name) => {
-        const field = fieldOfOption(name.replaceAll(" ", "_"));
-        return field === undefined ? [] : [`${map}.${section}[${name}] (use ${field})`];
-      }),
-    ),
-  );
+  return optionsOf(spec).flatMap(({ field, name, givenSection, givenName }) => {
+    const ownField = fieldOfOption(name);
+    return ownField === undefined ? [] : `${field}.${givenSection}[${givenName}] (use ${ownField})`;
+  });
 }
 
 /** The sizes of volumes on a metadata device, if the spec names no such device. */

@@ -1,6 +1,7 @@
 // No zod at run time here: the operator needs only the types, and zod costs memory.
 import type { z } from "zod";
 import type { SubDomains } from "../../ceph/commands/crush.ts";
+import { type OptionFields, optionsIn } from "../ceph-cluster/ceph-options.ts";
 import type { poolSpec } from "./pool-schema.ts";
 
 /** The spec of a pool, with Rook's field names, in CephBlockPool and CephFilesystem. */
@@ -32,12 +33,10 @@ const defaultNames = ["osd_pool_default_min_size", "osd_pool_default_pg_autoscal
  * Defaults for new pools in a cluster's `cephConfig`. The mons create pools, so the sections global
  * and mon apply.
  */
-export function poolDefaultsOf(
-  cephConfig: Readonly<Record<string, Readonly<Record<string, string>>>> | null | undefined,
-): PoolDefaults {
-  const said = { ...cephConfig?.["global"], ...cephConfig?.["mon"] };
+export function poolDefaultsOf(spec: OptionFields): PoolDefaults {
+  const said = optionsIn(spec, "global", "mon");
   return Object.fromEntries(
-    defaultNames.flatMap((name) => (said[name] === undefined ? [] : [[name, said[name]]])),
+    defaultNames.flatMap((name) => (said.get(name) === undefined ? [] : [[name, said.get(name)]])),
   );
 }
 

@@ -17,8 +17,26 @@ export function configDump(ceph: Ceph): Promise<readonly ConfigSetting[]> {
   return ceph.command({ prefix: "config dump" });
 }
 
-/** The name of an option as Ceph stores it. */
-export const withUnderscores = (name: string): string => name.trim().replaceAll(/\s+/g, "_");
+/**
+ * The name under which Ceph stores an option. Users also write blanks, as in a ceph.conf, and
+ * dashes, as on a command line. Only the option of a mgr module can really contain a dash.
+ */
+export function optionName(given: string): string {
+  const name = given.trim().replace(/^-+/, "");
+  return name.replaceAll(name.startsWith("mgr/") ? /\s+/g : /[\s-]+/g, "_");
+}
+
+/**
+ * A section with its masks as `settingOwner` gives it: `osd/host:node1/class:ssd`. Ceph accepts the
+ * parts in any order, and stores a mask alone in the section `global`.
+ */
+export function sectionName(given: string): string {
+  if (!given.includes(":")) return given.trim();
+  const rank = (part: string) => (part.startsWith("class:") ? 2 : Number(part.includes(":")));
+  const parts = given.split("/").map((part) => part.trim());
+  const hasSection = parts.some((part) => rank(part) === 0);
+  return [...(hasSection ? [] : ["global"]), ...parts].sort((a, b) => rank(a) - rank(b)).join("/");
+}
 
 /** `who` for `config set`: the section, then a slash and the mask. */
 export function settingOwner(setting: Pick<ConfigSetting, "section" | "mask">): string {

@@ -1,4 +1,5 @@
 import { CephBlockPool, poolNameOf } from "../../api/ceph-block-pool/ceph-block-pool.ts";
+import { optionsIn } from "../../api/ceph-cluster/ceph-options.ts";
 import { configDump, configRemove, configSet } from "../../ceph/commands/config.ts";
 import type { KubeReader } from "../../kube/index.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconcile/pass/outcome.ts";
@@ -20,7 +21,7 @@ export async function rbdStats(
 ): Promise<StepOutcome<"ConfiguringStats">> {
   const { cluster, namespace } = world;
   const { ceph, kube, live } = act;
-  if (cluster.spec.cephConfig?.["mgr"]?.[option] !== undefined) return done;
+  if (optionsIn(cluster.spec, "mgr").has(option)) return done;
   const current = (await configDump(ceph)).find(
     ({ section, name, mask }) => section === "mgr" && name === option && mask === "",
   )?.value;

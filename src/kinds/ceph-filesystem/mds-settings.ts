@@ -1,3 +1,4 @@
+import { optionsIn } from "../../api/ceph-cluster/ceph-options.ts";
 import { type CephFilesystem, nameOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { type ConfigSetting, configSet, settingOwner } from "../../ceph/commands/config.ts";
 import { sameValue } from "../../ceph/config-value.ts";
@@ -12,13 +13,13 @@ export function leftSettings(
   current: readonly ConfigSetting[],
 ): string[] {
   const section = `mds.${mds}`;
-  const asked = { ...cluster.spec.cephConfig?.[section], ...mdsSettings(object) };
+  const asked = [...optionsIn(cluster.spec, section).keys(), ...Object.keys(mdsSettings(object))];
   return current
     .filter(
       (each) =>
         settingOwner(each) === section &&
         mdsSettingNames.includes(each.name) &&
-        asked[each.name] === undefined,
+        !asked.includes(each.name),
     )
     .map(
       ({ name, value }) =>
@@ -26,10 +27,7 @@ export function leftSettings(
     );
 }
 
-/**
- * Sets the MDS's options in Ceph's configuration, except those that the CephCluster's cephConfig
- * sets.
- */
+/** Sets the MDS's options in Ceph's configuration, except those that the CephCluster sets. */
 export async function ensureSettings(
   { cluster, object }: World,
   { ceph }: Act,
@@ -37,13 +35,13 @@ export async function ensureSettings(
   current: readonly ConfigSetting[],
 ): Promise<void> {
   const section = `mds.${mds}`;
-  const said = cluster.spec.cephConfig?.[section] ?? {};
+  const said = optionsIn(cluster.spec, section);
   for (const [name, value] of Object.entries(mdsSettings(object))) {
     const isSo = current.some(
       (each) =>
         settingOwner(each) === section && each.name === name && sameValue(each.value, value),
     );
-    if (!isSo && said[name] === undefined) await configSet(ceph, section, name, value);
+    if (!isSo && !said.has(name)) await configSet(ceph, section, name, value);
   }
 }
 

@@ -7,6 +7,7 @@ import {
 import { serviceNamesOf, tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { type Vault, vaultsOf } from "../../api/ceph-object-store/vault.ts";
 import { isTrue } from "../../api/shared/is-true.ts";
+import { optionName } from "../../ceph/commands/config.ts";
 import type { RgwSite } from "../../ceph/commands/rgw.ts";
 import { visible } from "../../ceph/quote.ts";
 import { vaultFilesOf } from "./inputs.ts";
@@ -128,17 +129,12 @@ export function protocolOptionsOf(
   });
 }
 
-/** Options by the names that Ceph shows: it also accepts spaces and dashes. */
+/** Options by the names that Ceph shows. */
 export function normalized<T>(
   options: Readonly<Record<string, T>> | null | undefined,
 ): Readonly<Record<string, T>> {
-  const nameOf = (given: string) =>
-    given
-      .trim()
-      .replace(/^-+/, "")
-      .replaceAll(/[\s-]+/g, "_");
   return Object.fromEntries(
-    Object.entries(options ?? {}).map(([name, value]) => [nameOf(name), value]),
+    Object.entries(options ?? {}).map(([name, value]) => [optionName(name), value]),
   );
 }
 

@@ -1,3 +1,4 @@
+import { optionsIn } from "../../api/ceph-cluster/ceph-options.ts";
 import { gatewayOf, nameOf, names } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import {
@@ -35,10 +36,9 @@ const ofRook = /^rgw_(zone|zonegroup|keystone_api_version)$/;
  */
 export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promise<ConfigSetting[]> {
   const section = names.entity(nameOf(object));
-  const { cephConfig, cephConfigFromSecret } = cluster.spec;
-  const ofCluster = normalized({ ...cephConfig?.[section], ...cephConfigFromSecret?.[section] });
+  const ofCluster = optionsIn(cluster.spec, section);
   return (await configDump(ceph)).filter(
-    (each) => settingOwner(each) === section && !(each.name in ofCluster),
+    (each) => settingOwner(each) === section && !ofCluster.has(each.name),
   );
 }
 
@@ -55,10 +55,7 @@ export async function ensureOptions(
   const { object, cluster } = world;
   const section = names.entity(nameOf(object));
   const fromSecrets = normalized(secrets.options);
-  const ofCluster = normalized({
-    ...cluster.spec.cephConfig?.[section],
-    ...cluster.spec.cephConfigFromSecret?.[section],
-  });
+  const ofCluster = optionsIn(cluster.spec, section);
   const wanted = {
     ...protocolOptionsOf(object, major),
     ...normalized(gatewayOf(object).rgwConfig),
@@ -68,7 +65,7 @@ export async function ensureOptions(
   const set = async ([name, value]: readonly [string, string]): Promise<string[]> => {
     const stored = current.find((each) => each.name === name)?.value;
     if (
-      name in ofCluster ||
+      ofCluster.has(name) ||
       (stored !== undefined &&
         (await isStoredAs({ name, value }, stored, () => optionType(ceph, name))))
     )

@@ -9,8 +9,9 @@ export function parseOwner(
 ): { readonly section: string; readonly mask: string } {
   const isMask = (part: string) => part.includes(":");
   const sections = who.split("/").filter((part) => !isMask(part));
-  const [section = ""] = sections;
-  if (sections.length !== 1 || !/^(global|(mon|mgr|osd|mds|client)(\..*)?)$/.test(section))
+  // a mask alone applies to all daemons
+  const [section = "global"] = sections;
+  if (sections.length > 1 || !/^(global|(mon|mgr|osd|mds|client)(\..*)?)$/.test(section))
     throw refuse(call, "EINVAL", `unrecognized config target '${who}'`);
   // the class comes after the location
   const masks = who

@@ -597,3 +597,57 @@ describe.each(operators)("an event of a bucket notification, for %s,", (operator
     },
   );
 });
+
+describe.each(operators)("the read balancer, for %s,", (operator) => {
+  test("is a hazard in cephConfig, too", async () => {
+    const text = cluster("cephConfig: { mgr: { mgr/balancer/mode: upmap-read } }");
+
+    expect((await check(text, operator)).findings).toMatchObject([
+      { code: "ReadBalancer", field: "spec.cephConfig.mgr.mgr/balancer/mode" },
+    ]);
+  });
+});
+
+test("options beyond their limit are refused, and not searched for misspellings", async () => {
+  const sectionOf = (id: number) =>
+    Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`o${id}_${index}`, "1"]));
+  const sections = Array.from({ length: 200 }, (_, id) => [`osd.${id}`, sectionOf(id)] as const);
+  const cephConfig = { ...Object.fromEntries(sections), mgr: { debugMgr: "1" } };
+
+  const { findings } = await check(cluster(`cephConfig: ${JSON.stringify(cephConfig)}`), "jackdaw");
+
+  expect(findings.map(({ message }) => message)).toEqual([
+    expect.stringContaining("has 20,001 options: the limit is 20,000"),
+  ]);
+}, 60_000);
+
+describe("a file as an editor saves it", () => {
+  const accepting = "mon:\n  # jackdaw: accept EvenMonCount\n  count: 4";
+
+  test("has no stale acceptance because of a syntax error", async () => {
+    const broken = cluster(accepting).replace("  dataDirHostPath", "\tdataDirHostPath");
+    const stale = cluster("mgr: {} # jackdaw: accept EvenMonCount");
+
+    expect(await check({ "a.yaml": broken, "b.yaml": stale })).toMatchObject({
+      findings: [{ type: "syntax" }],
+      staleAcceptances: [{ file: "b.yaml" }],
+    });
+  });
+
+  test("may have a byte order mark at the start of a later document", async () => {
+    const joined = `kind: Namespace\n${cluster().replace("---\n", "---\n\ufeff")}`;
+
+    expect(await check(joined)).toMatchObject({ checked: 1, findings: [] });
+  });
+
+  test.each(["deviceFilter", "devicePathFilter"])(
+    "gets a warning for typographic quotes in %s",
+    async (field) => {
+      const text = cluster(`storage: { useAllNodes: true, ${field}: \u201c^sdb$\u201d }`);
+
+      expect((await check(text)).findings).toMatchObject([
+        { code: "DeviceNeverMatches", field: `spec.storage.${field}` },
+      ]);
+    },
+  );
+});

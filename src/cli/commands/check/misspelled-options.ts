@@ -1,4 +1,5 @@
-import { withUnderscores } from "../../../ceph/commands/config.ts";
+import { mostOptions } from "../../../api/ceph-cluster/cluster-sizes.ts";
+import { optionName } from "../../../ceph/commands/config.ts";
 import { similarName } from "../../../hazards/similar-name.ts";
 import { recordedOptions } from "../../../simceph/ceph-facts.ts";
 import { type FieldFinding, warning } from "./finding.ts";
@@ -9,17 +10,19 @@ import type { Written } from "./written.ts";
  * Other releases of Ceph have other options, so a name that is merely unknown gets no warning.
  */
 export function misspelledOptions(spec: Written): FieldFinding[] {
-  return ["cephConfig", "cephConfigFromSecret"].flatMap((key) =>
-    Object.entries(spec.at(key).fields).flatMap(([section, options]) =>
-      Object.keys(options.fields).flatMap((name) => {
-        const meant = meantOption(withUnderscores(name));
-        if (meant === undefined) return [];
-        const field = `spec.${key}.${section}.${name}`;
-        const message = `${field} is no known option of Ceph; unless your version has it, write ${meant}`;
-        return warning("MisspelledOption", "rule", field, message);
-      }),
-    ),
-  );
+  return ["cephConfig", "cephConfigFromSecret"].flatMap((key) => {
+    const options = Object.entries(spec.at(key).fields).flatMap(([section, { fields }]) =>
+      Object.keys(fields).map((name) => ({ name, field: `spec.${key}.${section}.${name}` })),
+    );
+    // the search takes about a millisecond for each unknown name, and the limit has its own finding
+    if (options.length > mostOptions) return [];
+    return options.flatMap(({ name, field }) => {
+      const meant = meantOption(optionName(name));
+      if (meant === undefined) return [];
+      const message = `${field} is no known option of Ceph; unless your version has it, write ${meant}`;
+      return warning("MisspelledOption", "rule", field, message);
+    });
+  });
 }
 
 function meantOption(name: string): string | undefined {

@@ -1,5 +1,6 @@
 // What the facts of each node mean: its limit of open files, its kernel, its disk and its drivers.
 
+import { optionsIn } from "../../../api/ceph-cluster/ceph-options.ts";
 import { hasRegistered } from "../../../csi/observe/drivers.ts";
 import { advise, command } from "../../../daemons/diagnosis/advice.ts";
 import { untoleratedTaint } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -113,7 +114,7 @@ function fileMark(plan: Plan, name: string, { soft, hard }: { soft: number; hard
 
 /** The free share, in percent, at which a mon warns, or stops. */
 function thresholdOf({ spec }: Plan, option: string, byDefault: number): number {
-  const given = spec?.cephConfig["mon"]?.[option] ?? spec?.cephConfig["global"]?.[option];
+  const given = optionsIn(spec ?? {}, "global", "mon").get(option);
   return Number.isFinite(Number(given)) ? Number(given) : byDefault;
 }
 

@@ -1,3 +1,4 @@
+import { optionsIn } from "../../../api/ceph-cluster/ceph-options.ts";
 import { configRemove } from "../../../ceph/commands/config.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import adminSocketScript from "../../../daemons/pod/admin-socket.py";
@@ -22,13 +23,14 @@ export async function ensureLogCollectors(
   act: Act,
   inputs: AgentInputs,
 ): Promise<StepResult<never>> {
-  const { logCollector: settings, cephConfig } = world.context.spec;
+  const { spec } = world.context;
+  const settings = spec.logCollector;
   const exists = world.deployments.some((deployment) => appOf(deployment) === apps.logCollector);
   if (
     !settings.enabled &&
     exists &&
     world.ceph !== undefined &&
-    cephConfig["global"]?.["log_to_file"] === undefined
+    !optionsIn(spec, "global").has("log_to_file")
   )
     await configRemove(act.ceph, "global", "log_to_file");
   return ensureAgents(world, act, {

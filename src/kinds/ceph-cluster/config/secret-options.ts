@@ -1,5 +1,5 @@
+import { optionsOf } from "../../../api/ceph-cluster/ceph-options.ts";
 import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
-import { withUnderscores } from "../../../ceph/commands/config.ts";
 import type { Secret } from "../../../kube/index.ts";
 import type { ConfigProblem } from "./explain.ts";
 import type { WantedOption } from "./wanted-options.ts";
@@ -14,25 +14,26 @@ export function secretOptions(
 ): { readonly options: readonly WantedOption[]; readonly missing: readonly ConfigProblem[] } {
   const options: WantedOption[] = [];
   const missing: ConfigProblem[] = [];
-  for (const [section, values] of Object.entries(cephConfigFromSecret))
-    for (const [option, { name: secret = "", key, optional }] of Object.entries(values)) {
-      const found = secrets.find(({ metadata }) => metadata.name === secret);
-      const value = found?.data?.[key];
-      const name = withUnderscores(option);
-      if (value !== undefined)
-        options.push({
-          section,
-          name,
-          value: Buffer.from(value, "base64").toString().trimEnd(),
-          secret,
-        });
-      else if (optional !== true)
-        missing.push({
-          type: found === undefined ? "noSecret" : "noKey",
-          field: `cephConfigFromSecret.${section}.${option}`,
-          secret,
-          key,
-        });
-    }
+  for (const option of optionsOf({ cephConfigFromSecret })) {
+    if (option.field !== "cephConfigFromSecret") continue;
+    const { section, name, givenSection, givenName } = option;
+    const { name: secret = "", key, optional } = option.secret;
+    const found = secrets.find(({ metadata }) => metadata.name === secret);
+    const value = found?.data?.[key];
+    if (value !== undefined)
+      options.push({
+        section,
+        name,
+        value: Buffer.from(value, "base64").toString().trimEnd(),
+        secret,
+      });
+    else if (optional !== true)
+      missing.push({
+        type: found === undefined ? "noSecret" : "noKey",
+        field: `cephConfigFromSecret.${givenSection}.${givenName}`,
+        secret,
+        key,
+      });
+  }
   return { options, missing };
 }

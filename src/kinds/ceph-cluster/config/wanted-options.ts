@@ -1,9 +1,9 @@
+import { optionsOf } from "../../../api/ceph-cluster/ceph-options.ts";
 import type {
   NormalizedClusterSpec,
   NormalizedNetwork,
 } from "../../../api/ceph-cluster/defaults.ts";
 import { fieldOfOption } from "../../../api/ceph-cluster/option-fields.ts";
-import { withUnderscores } from "../../../ceph/commands/config.ts";
 
 /** An option with its wanted value in the mons' configuration. */
 export interface WantedOption {
@@ -40,15 +40,6 @@ export const countersOfMgrs: Readonly<WantedOption> = {
   value: "false",
   isForced: true,
 };
-
-/** A section with its masks in the order in which Ceph shows them: `osd/host:node1/class:ssd`. */
-function withMasksInOrder(section: string): string {
-  const rank = (part: string) => (part.startsWith("class:") ? 2 : Number(part.includes(":")));
-  return section
-    .split("/")
-    .sort((a, b) => rank(a) - rank(b))
-    .join("/");
-}
 
 const secondsInDay = 86_400;
 
@@ -91,16 +82,11 @@ export function wantedOptions(
   if (spec.crashCollector.daysToRetain > 0)
     wantOfModule("crash/retain_interval", String(spec.crashCollector.daysToRetain * secondsInDay));
   if (spec.logCollector.enabled) want("global", "log_to_file", "true");
-  const named = Object.entries(spec.cephConfig).flatMap(([section, values]) =>
-    Object.entries(values).map(([name, value]) => ({
-      section,
-      name: withUnderscores(name),
-      value,
-    })),
+  const named = optionsOf(spec).flatMap(({ section, name, value }) =>
+    value === undefined ? [] : { section, name, value },
   );
   for (const option of [...fromSecrets, ...named])
-    if (fieldOfOption(option.name) === undefined)
-      add({ ...option, section: withMasksInOrder(option.section) });
+    if (fieldOfOption(option.name) === undefined) add(option);
   return [...options.values()];
 }
 

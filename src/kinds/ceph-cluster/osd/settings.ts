@@ -1,3 +1,4 @@
+import { optionsIn } from "../../../api/ceph-cluster/ceph-options.ts";
 import { weightBySize } from "../../../capacity/weights.ts";
 import { removeDeviceClass, reweightOsd, setDeviceClass } from "../../../ceph/commands/crush.ts";
 import {
@@ -33,11 +34,7 @@ const ratiosOf = (dump: OsdMap) => ({
 
 /** OSDs refuse writes above this ratio, whatever the map says. Ceph also accepts it in percent. */
 function failsafeOf({ context: { spec } }: World): number {
-  const given = ["mon", "global"].flatMap((section) =>
-    Object.entries(spec.cephConfig[section] ?? {}).flatMap(([name, value]) =>
-      name.replaceAll(/[ -]/g, "_") === failsafe ? Number(value) : [],
-    ),
-  );
+  const given = ["mon", "global"].map((section) => Number(optionsIn(spec, section).get(failsafe)));
   const [ratio = 0.97] = given.filter((each) => each > 0);
   return ratio > 1 ? ratio / 100 : ratio;
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "@jest/globals";
 import type { Deployment } from "../../kube/kinds.ts";
+import { fieldManager } from "../names.ts";
 import { isReturning } from "./is-returning.ts";
 
 const now = Date.parse("2026-12-01T12:00:00Z");
@@ -37,6 +38,27 @@ test.each<[string, NonNullable<Deployment["status"]>, replicas: number, boolean]
     metadata: { name: "osd-0", generation: 2 },
     spec,
     status,
+  };
+  expect(isReturning(deployment, now)).toBe(expected);
+});
+
+test.each([
+  [60, true],
+  [3600, false],
+])("whether RGWs return whose roll-out has stood still for %i s", (seconds, expected) => {
+  const time = new Date(now - seconds * 1000).toISOString();
+  const deployment: Deployment = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "rgw", generation: 2, managedFields: [{ manager: fieldManager, time }] },
+    spec: { replicas: 3, strategy: { type: "RollingUpdate" }, selector: {}, template: {} },
+    status: {
+      observedGeneration: 2,
+      replicas: 3,
+      updatedReplicas: 1,
+      availableReplicas: 2,
+      conditions: [{ type: "Available", status: "True" }],
+    },
   };
   expect(isReturning(deployment, now)).toBe(expected);
 });

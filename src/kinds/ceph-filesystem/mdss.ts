@@ -11,6 +11,7 @@ import { ensureDaemons } from "../../reconcile/daemons/ensure-daemons.ts";
 import { unsure } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { withRejections } from "../../reconcile/pass/with-rejections.ts";
 import { mdsBudget, mdsDaemons } from "./build.ts";
 import { holdOf, inChangeOrder, type MdsHold, mayMixReleases } from "./decide.ts";
 import { explainLoan, explainLostStandbys, explainMdsHold } from "./explain.ts";
@@ -67,7 +68,10 @@ export async function ensureMdss(
   const isRestart =
     away.length > 0 && outcome.state === "waiting" && outcome.reason === "StartingMDSs";
   return {
-    outcome: isRestart ? unsure(outcome) : outcome,
+    outcome:
+      isRestart && view.refusal === undefined
+        ? unsure(outcome)
+        : withRejections(outcome, "UpdatingMDSs", view.refusal && [view.refusal]),
     warnings: outcome.state === "done" ? explainLostStandbys(lost, world.now) : [],
     remarks: [
       ...view.loans.map(explainLoan),

@@ -11,6 +11,7 @@ import {
 } from "../../ceph/ceph-version.ts";
 import { type Filesystem, type FsMap, filesystemIn, fsDump } from "../../ceph/commands/fs.ts";
 import { mdsVersions } from "../../ceph/commands/mds.ts";
+import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
 import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { hasLasted } from "../../daemons/image/has-lasted.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -21,6 +22,7 @@ import { mdsType } from "./daemon-type.ts";
 import type { MdsVersions } from "./decide.ts";
 import { type Loan, loansOf } from "./loans.ts";
 import { type MdsView, viewMds } from "./mds-view.ts";
+import { refusedUpdateOf } from "./refused-update.ts";
 
 export type World = ChildWorld<CephFilesystem>;
 
@@ -35,16 +37,21 @@ export interface View extends DaemonsSeen {
   readonly loans: readonly Loan[];
   /** Whether their versions match: during an update there is only one rank. */
   readonly versions: MdsVersions;
+  /** Why an update does not begin; the MDSs then have no `target`. */
+  readonly refusal: Troubled | undefined;
 }
 
 /** Reads the state once for a pass. */
 export async function look(world: World, act: Act): Promise<View> {
   const { object, now } = world;
-  const [map, seen, running] = await Promise.all([
+  const [map, observed, running] = await Promise.all([
     fsDump(act.ceph),
     observeDaemons(world, act, mdsDaemons),
     mdsVersions(act.ceph),
   ]);
+  const refused = await refusedUpdateOf(world, act, observed);
+  const seen =
+    refused === undefined ? observed : { ...observed, target: undefined, oldest: refused.image };
   const { own: ours, unmanaged } = seen;
   const pods = seen.pods.filter((each) => appOf(each) === mdsType.app);
   const minded = ours.filter(({ metadata }) => !unmanaged.has(metadata.labels?.["mds"] ?? ""));
@@ -68,6 +75,7 @@ export async function look(world: World, act: Act): Promise<View> {
     filesystem,
     mdss: mdsNamesOf(object).map((mds) => viewMds(mds, ours, pods, map)),
     loans: loansOf(object, map),
+    refusal: refused?.refusal,
     versions: howVersionsGo(
       seen.target,
       run,

@@ -1,0 +1,45 @@
+import type { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import type { Troubled } from "../../daemons/diagnosis/trouble.ts";
+import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import { presentPods } from "../../daemons/pod/pods.ts";
+import { blockedRestarts } from "../../daemons/rollout/blocked-restarts.ts";
+import { compared } from "../../daemons/rollout/observe.ts";
+import type { DaemonsSeen } from "../../reconcile/daemons/child-daemons.ts";
+import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
+import { mdsDaemons } from "./build.ts";
+import { mdsType } from "./daemon-type.ts";
+
+/** An update that does not begin. `image` is the one that the MDSs keep. */
+export interface RefusedUpdate {
+  readonly image: CephImage;
+  readonly refusal: Troubled;
+}
+
+/**
+ * An update to another version costs a file system all ranks but one until its last MDS has that
+ * version. So it does not begin while the new Pod of any MDS could not start. Undefined without such
+ * an update, and once an MDS has the new version.
+ */
+export async function refusedUpdateOf(
+  world: ChildWorld<CephFilesystem>,
+  act: Act,
+  seen: DaemonsSeen,
+): Promise<RefusedUpdate | undefined> {
+  const { target, context, own, unmanaged } = seen;
+  if (target === undefined) return undefined;
+  const hasBegun = own.some((each) => imageOfDeployment(each)?.label === target.label);
+  if (hasBegun) return undefined;
+  for (const id of mdsDaemons.ids(world.object).filter((each) => !unmanaged.has(each))) {
+    const daemon = `${mdsType.type}.${id}`;
+    const change = compared(daemon, mdsDaemons.deployment(context, world.object, id, target), own);
+    const image = change.found && imageOfDeployment(change.found);
+    const hasNode = presentPods(seen.pods, change.found).some(({ spec }) => spec?.nodeName);
+    if (image === undefined || !hasNode) continue;
+    const changes = new Map([[daemon, change]]);
+    const blocked = await blockedRestarts({ ...world, ...seen }, act, changes, mdsType.fields);
+    const trouble = blocked.get(daemon);
+    if (trouble !== undefined)
+      return { image, refusal: { object: `Deployment ${change.wanted.metadata.name}`, trouble } };
+  }
+  return undefined;
+}

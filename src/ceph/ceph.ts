@@ -15,6 +15,8 @@ export interface CephCommandOptions {
   readonly timeoutMs?: number;
   /** Names of arguments whose values are secret: no log and no plan shows them. */
   readonly secretArguments?: readonly string[];
+  /** Each pass sends this command, although it seldom changes anything: it is logged at `debug`. */
+  readonly isRepeated?: boolean;
   /**
    * The recipient: the mons (the default), the active mgr, or one daemon (`tell`), such as `osd.3`.
    * `client`: no daemon has such a command; a client runs it by itself, in a process of its own.

@@ -29,7 +29,7 @@ export function visible(text: string): string {
 export function isQuotable(name: string, value: string): boolean {
   return (
     /^(?:|true|false|[-+]?[\d.]{1,12} ?[a-z%]{0,3})$/i.test(value) &&
-    !/pas|pwd|secret|token|pin/i.test(name)
+    !/pas|pwd|secret|token|pin(?!g)/i.test(name)
   );
 }
 

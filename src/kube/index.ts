@@ -4,6 +4,7 @@
  * not exported here is internal and may change.
  */
 export { applyWhenDifferent } from "./apply/apply-when-different.ts";
+export { changedFields, type FieldChange, type PathElement } from "./apply/changed-fields.ts";
 export { createOnce } from "./apply/create-once.ts";
 export { withoutFields } from "./apply/field-set.ts";
 export {

@@ -126,6 +126,8 @@ export interface PatchOptions extends WriteOptions {
 export interface ApplyOptions extends PatchOptions {
   /** The field manager; the operator uses one constant name. */
   fieldManager: string;
+  /** The object as the caller has read it. It is not sent: a log compares it with the answer. */
+  replaces?: KubeObject | "nothing";
 }
 
 export interface DeleteOptions {

@@ -9,6 +9,8 @@ export interface Logger {
   error(message: string, fields?: LogFields): void;
   /** Creates a logger that adds these fields to every line. */
   child(fields: LogFields): Logger;
+  /** False if it drops the lines of this level, so that a caller need not prepare them. */
+  isEnabled?(level: "debug" | "info"): boolean;
 }
 
 export type LogFields = Readonly<Record<string, unknown>>;

@@ -18,6 +18,7 @@ import type { Holding, KindDefinition, ManagedObject, Worked } from "./kind-defi
 import { ObjectGoneError } from "./pass/guarded.ts";
 import { recheck, waiting } from "./pass/outcome.ts";
 import type { PassResult } from "./pass/pass-result.ts";
+import { withPassLog } from "./pass/with-pass-log.ts";
 import { withoutRight } from "./pass/without-right.ts";
 import { report } from "./status/report.ts";
 import { labelledNotToReconcile, tellNotReconciled } from "./status/tell-not-reconciled.ts";
@@ -30,11 +31,12 @@ import { withdrawHealth } from "./status/unchecked-health.ts";
  */
 export function createReconciler<T extends ManagedObject, Own extends string = never>(
   kind: KindDefinition<T, Own>,
-  deps: OperatorDependencies,
+  shared: OperatorDependencies,
 ): Reconciler {
-  const belongsToAnother = createOwnerCheck(kind, deps);
+  const belongsToAnother = createOwnerCheck(kind, shared);
   return {
     async reconcile(request, signal) {
+      const deps = withPassLog(shared, kind.kind, request);
       const object = await deps.kube.get(kind.kind, request);
       if (object === undefined) {
         await kind.gone?.(deps, request);
@@ -182,7 +184,7 @@ function holdingOf<T extends ManagedObject>(
     },
     release: async (latest) => {
       if (await removeFinalizer(deps.kube, kind, latest, finalizerOf(kind)))
-        deps.log.info("removed", { kind: kind.kind, ...key });
+        deps.log.info("Finished the deletion");
     },
   };
 }

@@ -49,12 +49,16 @@ export {
   type KubeEventRecorder,
   type KubeEventRecorderOptions,
 } from "./events/kube-event-recorder.ts";
+export { describeChange } from "./logging/describe-change.ts";
 export { logValue, redactText } from "./logging/log-value.ts";
+export { type ExplainUpdate, logWrites } from "./logging/log-writes.ts";
 export {
   createWinstonLogger,
   type LogLevel,
   type WinstonLoggerOptions,
 } from "./logging/logging.ts";
+export { createPassLogger, type PassLogger } from "./logging/pass-logger.ts";
+export { redactMessage, replaceSecrets } from "./logging/secret-shapes.ts";
 export type {
   ControllerBuilder,
   ControllerHandle,

@@ -1,4 +1,4 @@
-import type { Ceph, CephCommand } from "../ceph.ts";
+import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
 import { CephError, isCephError } from "../ceph-error.ts";
 import type { Permit } from "../permit.ts";
 
@@ -25,7 +25,8 @@ export interface SubvolumeGroup {
  */
 export type GroupPins = Readonly<Record<"export" | "distributed" | "random", number>>;
 
-const ask = <T>(ceph: Ceph, command: CephCommand) => ceph.command<T>(command, { target: "mgr" });
+const ask = <T>(ceph: Ceph, command: CephCommand, options?: CephCommandOptions) =>
+  ceph.command<T>(command, { ...options, target: "mgr" });
 
 /** The names of a file system's groups. `ENOENT` if the file system does not exist. */
 export async function subvolumeGroups(ceph: Ceph, vol_name: string): Promise<string[]> {
@@ -166,14 +167,10 @@ export async function pinSubvolumeGroup(
   vol_name: string,
   group_name: string,
   { type, setting }: { readonly type: keyof GroupPins; readonly setting: number },
+  options: Pick<CephCommandOptions, "isRepeated"> = {},
 ): Promise<void> {
-  await ask(ceph, {
-    prefix: "fs subvolumegroup pin",
-    vol_name,
-    group_name,
-    pin_type: type,
-    pin_setting: String(setting),
-  });
+  const pin = { pin_type: type, pin_setting: String(setting) };
+  await ask(ceph, { prefix: "fs subvolumegroup pin", vol_name, group_name, ...pin }, options);
 }
 
 /**

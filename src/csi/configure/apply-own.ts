@@ -54,7 +54,7 @@ interface Change<T> {
  * `build` gets the existing one to keep what others decide.
  */
 export async function applyOwn<T extends KubeObject>(
-  { kube, live, log, hasCsi }: CsiClients,
+  { kube, live, hasCsi }: CsiClients,
   kind: Kind<T>,
   { owner, namespace, name }: CsiPlace,
   build: (found: T | undefined) => T,
@@ -85,7 +85,6 @@ export async function applyOwn<T extends KubeObject>(
     if (found !== undefined)
       await applyWhenDifferent(direct, kind, desired, isAdopted ? adopter : applier);
     else if (!(await createOnce(() => kube.create(kind, desired)))) return { type: "raced" };
-    log.info("applied", { kind: kind.kind, name });
     return { type: "applied" };
   } catch (error) {
     if (!isKubeError(error, "notFound")) throw error;

@@ -10,6 +10,7 @@ import {
   type Logger,
   Pod,
 } from "../../kube/index.ts";
+import { logWrites } from "../../runtime/index.ts";
 import { driversIn, podsOfDrivers } from "../observe/drivers.ts";
 
 /**
@@ -61,7 +62,8 @@ export function relayConfig(options: RelayOptions, stop: AbortSignal): Promise<v
   );
 }
 
-async function annotatePods({ kube, namespace }: RelayOptions): Promise<void> {
+async function annotatePods({ kube, log, namespace }: RelayOptions): Promise<void> {
+  const about = { kind: ConfigMap.kind, namespace, name: configName, step: "CSI drivers" };
   const version = (await kube.get(ConfigMap, { namespace, name: configName }))?.metadata
     .resourceVersion;
   const drivers = (await driversIn(asStored(kube), namespace)) ?? [];
@@ -75,7 +77,7 @@ async function annotatePods({ kube, namespace }: RelayOptions): Promise<void> {
   const isOfNode = ({ metadata }: Pod) => Number(metadata.labels?.["app"]?.endsWith("-nodeplugin"));
   for (const { metadata } of behind.toSorted((a, b) => isOfNode(a) - isOfNode(b)))
     await unlessKubeError(
-      kube.mergePatch(Pod, { namespace, name: metadata.name }, patch),
+      logWrites(kube, log.child(about)).mergePatch(Pod, { namespace, name: metadata.name }, patch),
       "notFound",
     );
 }

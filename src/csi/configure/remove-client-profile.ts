@@ -9,7 +9,7 @@ import { possessionOf } from "./profile-owner.ts";
  * its finalizer. Does nothing if Kubernetes does not have that kind.
  */
 export async function removeClientProfile(
-  { kube, live, log, hasCsi }: CsiClients,
+  { kube, live, hasCsi }: CsiClients,
   { owner, operatorNamespace, clusterId }: Omit<WantedProfile, "spec">,
 ): Promise<void> {
   if (!(await hasCsi())) return;
@@ -19,7 +19,6 @@ export async function removeClientProfile(
     if (found?.metadata.uid === undefined || found.metadata.deletionTimestamp !== undefined) return;
     if ((await possessionOf(live, found, owner)).type !== "own") return;
     await kube.delete(ClientProfile, key, { uid: found.metadata.uid });
-    log.info("removed", { kind: ClientProfile.kind, ...key });
   } catch (error) {
     if (!isKubeError(error, "notFound")) throw error;
   }

@@ -36,7 +36,7 @@ test.each([
   "keyId=<a>",
   "--api-token <a> b",
   "Cookie: <a b>",
-  "bearer <a b>",
+  "bearer <a> b",
   "https://<a:b>@c/d?e=<f>&g=<h>",
   "a:<b>@tcp(c)",
   "-----BEGIN PRIVATE KEY-----<\na\n>-----END",

@@ -27,6 +27,7 @@ import {
 } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
+import { wasReady } from "../../reconcile/status/report.ts";
 import { explainGroup, type GroupFact } from "./explain.ts";
 import { fullNameOf, look, type World } from "./observe.ts";
 import { ensureProfile } from "./profile.ts";
@@ -185,7 +186,8 @@ async function ensurePins({ object }: World, { ceph }: Act): Promise<string> {
   const { filesystemName } = object.spec;
   const name = groupNameOf(object);
   const wanted = pinsOf(object);
+  const options = { isRepeated: wasReady(object) };
   for (const type of ["export", "distributed", "random"] as const)
-    await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] });
+    await pinSubvolumeGroup(ceph, filesystemName, name, { type, setting: wanted[type] }, options);
   return sayPins(wanted);
 }

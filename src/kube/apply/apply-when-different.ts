@@ -40,7 +40,8 @@ export async function applyWhenDifferent<T extends KubeObject>(
     isOfPredecessor(entry, applier, tracked?.metadata.managedFields);
   // first, so that a single change of the object includes everything
   const actual = tracked && (await takeOver(kube, kind, tracked, { fieldManager, from }));
-  const apply = () => kube.apply(kind, desired, { fieldManager });
+  const apply = (replaces: T | "nothing" = actual ?? "nothing") =>
+    kube.apply(kind, desired, { fieldManager, replaces });
   const answer = (object: T) => ({
     object,
     changed: object.metadata.resourceVersion !== found?.metadata.resourceVersion,
@@ -58,7 +59,7 @@ export async function applyWhenDifferent<T extends KubeObject>(
     fieldManager,
     from: ({ manager }) => manager === fieldManager,
   });
-  return answer(own === applied ? applied : await apply());
+  return answer(own === applied ? applied : await apply(own));
 }
 
 /**

@@ -56,11 +56,11 @@ export interface Act
   readonly signal: AbortSignal;
   /** Use it only if the world shows that Ceph answers. */
   readonly ceph: Ceph;
-  /** Applies `object` if it differs, and logs the change. */
+  /** Applies `object` if it differs. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<Stored<T>>;
   /**
-   * Records an event about the object at once. It is for `gate`, and for acts that may leave the
-   * status as it is. Other events follow a change of the status, as `notes` of a step.
+   * Logs an event about the object, and records it, at once. It is for `gate`, and for acts that
+   * may leave the status as it is. Other events follow a change of the status, as `notes` of a step.
    */
   readonly record: (event: KindEvent) => void;
   /**
@@ -79,6 +79,11 @@ export function actOf(
   { kube, ceph, signal }: Pick<Act, "kube" | "ceph" | "signal">,
 ): Act {
   const { live, log, random, hasCsi, inTurn } = deps;
+  const record: Act["record"] = (event) => {
+    // Kubernetes keeps an event for an hour, and refuses it in a namespace that is being deleted
+    log[event.type === "Warning" ? "warn" : "info"](event.message, { event: event.reason });
+    deps.events.record(object, event);
+  };
   return {
     signal,
     kube,
@@ -89,11 +94,10 @@ export function actOf(
     hasCsi,
     inTurn,
     apply: async (kind, wanted) => {
-      const { object, changed } = await applyWhenDifferent(kube, kind, wanted, applier);
-      if (changed) log.info("applied", { kind: kind.kind, name: wanted.metadata.name });
+      const { object } = await applyWhenDifferent(kube, kind, wanted, applier);
       return object as Stored<typeof object>;
     },
-    record: (event) => deps.events.record(object, event),
+    record,
     pause: (ms) => deps.clock.sleep(ms, signal),
     restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),
   };

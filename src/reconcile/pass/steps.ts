@@ -8,6 +8,7 @@ import { missingRight, requestedDelayMs } from "../../kube/index.ts";
 import {
   createStepRunner,
   type StepResult as Result,
+  redactText,
   type StepRunner,
 } from "../../runtime/index.ts";
 import { ObjectGoneError } from "./guarded.ts";
@@ -99,6 +100,7 @@ export function createCephStepRunner<
   let hasFailed = false;
   const runner = createStepRunner<R | FailureReason>({
     signal: act.signal,
+    log: act.log,
     onError: async (error, name) => {
       if (error instanceof ObjectGoneError) throw error;
       hasFailed = true;
@@ -165,7 +167,7 @@ export function failed(
     : "";
   return blocked(
     "StepFailed",
-    `${name}: ${error instanceof Error ? error.message : String(error)}${help}`,
+    `${name}: ${redactText(error instanceof Error ? error.message : String(error))}${help}`,
     Math.max(3000, requestedDelayMs(error)),
   );
 }
@@ -173,7 +175,7 @@ export function failed(
 /** The wait of a kind that needs Ceph, if the error is that Ceph did not answer. */
 export function unanswered(error: unknown): StepOutcome<"CephUnreachable"> | undefined {
   return isCephError(error) && error.unanswered
-    ? waiting("CephUnreachable", error.message, recheck.slowWork)
+    ? waiting("CephUnreachable", redactText(error.message), recheck.slowWork)
     : undefined;
 }
 

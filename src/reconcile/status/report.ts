@@ -1,5 +1,10 @@
 import { isSameJson, type KubeObject, type NamespacedObject } from "../../kube/index.ts";
-import { type ConditionUpdate, patchStatus, setCondition } from "../../runtime/index.ts";
+import {
+  type ConditionUpdate,
+  patchStatus,
+  redactMessage,
+  setCondition,
+} from "../../runtime/index.ts";
 import { sayObjects } from "../../text.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
@@ -33,7 +38,8 @@ export async function report<T extends ManagedObject, Own extends string>(
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return;
   const { isReady, reason, details } = verdict;
-  deps.log.info(details, {
+  // the rest of a status, such as the used capacity, also changes in a cluster at rest
+  deps.log[isNews(object, verdict) ? "info" : "debug"](details, {
     kind: kind.kind.kind,
     namespace,
     name,
@@ -49,6 +55,12 @@ export async function report<T extends ManagedObject, Own extends string>(
       : String((wanted as Readonly<Record<string, unknown>>)[field]);
   for (const note of eventsOf(kind, object, { ...told, unsupported, verdict, said }))
     deps.events.record(object, note);
+}
+
+/** Whether the object's last status had another reason or other findings. */
+function isNews({ status }: ManagedObject, { reason, details }: Verdict): boolean {
+  const last = status?.conditions?.find(({ type }) => type === "Progressing");
+  return last?.reason !== reason || last.message !== details;
 }
 
 /** The message about spec fields without effect; empty if there are no such fields. */
@@ -120,7 +132,7 @@ function commonStatus<T extends ManagedObject, Own extends string>(
     { type: "Ready", status: isReady ? "True" : "False", reason, message, observedGeneration },
     ...ofDeletion.map((condition) => ({
       ...condition,
-      message: cut(condition.message ?? ""),
+      message: cut(redactMessage(condition.message ?? "")),
       observedGeneration,
     })),
   ];

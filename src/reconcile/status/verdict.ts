@@ -1,4 +1,4 @@
-import { summarizeSteps } from "../../runtime/index.ts";
+import { redactMessage, summarizeSteps } from "../../runtime/index.ts";
 import { sayObjects } from "../../text.ts";
 import type { PassResult, Sentence } from "../pass/pass-result.ts";
 import { formatMessage, joinFindings } from "./message.ts";
@@ -52,7 +52,7 @@ type Progress = Omit<Verdict, "message" | "details"> & {
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
   const join = (middle: readonly string[]) =>
-    formatMessage([...first, ...middle, ...last], result.warnings ?? []);
+    redactMessage(formatMessage([...first, ...middle, ...last], result.warnings ?? []));
   const tooLong = further.findIndex(
     (_, index) => joinFindings([...first, ...further.slice(0, index + 1)]).length > usual,
   );

@@ -6,6 +6,7 @@ import type { Kube } from "../../kube/kube.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import type { Logger } from "../../kube/logger.ts";
 import type { KubeObject } from "../../kube/object.ts";
+import { redactMessage } from "../logging/secret-shapes.ts";
 import type { EventOutcome, RuntimeMetrics } from "../metrics/metrics.ts";
 import type { EventNote, EventRecorder } from "./event-recorder.ts";
 import { createEventWriter, type PendingEvent } from "./event-writer.ts";
@@ -68,7 +69,8 @@ export function createKubeEventRecorder(options: KubeEventRecorderOptions): Kube
       } catch (error) {
         if (attempt === attempts || !isKubeError(error) || !error.transient) {
           tell("dropped", waiting.times);
-          log.warn("Cannot write event", { event: id, reason: waiting.event.reason, error });
+          const { reason, message: note } = waiting.event;
+          log.warn("Cannot write event", { event: id, reason, note, error });
           return;
         }
         await clock.sleep(backoffMs(backoff, attempt - 1, 0));
@@ -110,7 +112,7 @@ function eventOf(
   { component, instance }: KubeEventRecorderOptions,
 ): Event {
   const { name = "", namespace, uid = "" } = about.metadata;
-  const message = note.message.slice(0, longestMessage);
+  const message = redactMessage(note.message).slice(0, longestMessage);
   const hash = createHash("sha256")
     .update([uid, note.type, note.reason, message].join("\0"))
     .digest("hex")

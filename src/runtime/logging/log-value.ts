@@ -1,4 +1,5 @@
-const redacted = "[redacted]";
+import { redacted, replaceSecrets } from "./secret-shapes.ts";
+
 /** Maximum depth of logged values. */
 const deepest = 6;
 const mostItems = 100;
@@ -6,25 +7,13 @@ const mostItems = 100;
 /** Names of fields with secret values: `token`, `adminKey`, `client_secret`; not `secretName`. */
 const secretName = /(?:^|[_.-])(?:key|keyring|secret|token|password|passphrase|authorization)$/;
 
-const secrets: readonly (readonly [pattern: RegExp, instead: string])[] = [
-  // a key or a Secret's value in base64
-  [/(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{38,}={1,2}/g, redacted],
-  [/\b(Bearer|Basic)\s+[\w.~+/=-]+/gi, `$1 ${redacted}`],
-  // the user and the password in a URL
-  [/(?<=:\/\/)[^/\s@]+@/g, `${redacted}@`],
-  [/\beyJ[\w-]+\.[\w-]+\.[\w-]*/g, redacted],
-  [/-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, redacted],
-];
-
 /**
- * Redacts everything in a text that looks like a key, a token or HTTP credentials.
+ * Redacts everything in a text that looks like a key, a token or a password.
  *
- * @example redactText("authorization: Bearer abc.def") // "authorization: Bearer [redacted]"
+ * @example redactText("Bearer abc.def was refused") // "Bearer [redacted] was refused"
  */
 export function redactText(text: string): string {
-  let told = text;
-  for (const [pattern, instead] of secrets) told = told.replaceAll(pattern, instead);
-  return told;
+  return replaceSecrets(text, redacted);
 }
 
 /**

@@ -76,6 +76,7 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
       warn: (message, fields) => write("warn", message, fields),
       error: (message, fields) => write("error", message, fields),
       child: (fields) => make({ ...bound, ...fields }),
+      isEnabled: isWanted,
     };
   };
   return make({});

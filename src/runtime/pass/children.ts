@@ -2,7 +2,6 @@ import { applyWhenDifferent } from "../../kube/apply/apply-when-different.ts";
 import { ConfigurationError } from "../../kube/credentials/configuration-error.ts";
 import type { ListSelection } from "../../kube/kube.ts";
 import { isKubeError, KubeError } from "../../kube/kube-error.ts";
-import type { Logger } from "../../kube/logger.ts";
 import { isSameKind, type Kind, type KubeObject, type ObjectMeta } from "../../kube/object.ts";
 import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
 import { controllerOf, controllerReference } from "./owners.ts";
@@ -46,17 +45,16 @@ interface ChildrenOptions {
   readonly live: StoredKube;
   readonly owns: readonly Kind[];
   readonly fieldManager: string;
-  readonly log: Logger;
   readonly signal: AbortSignal;
 }
 
 /**
  * The children of `owner`. Nothing is written after the signal has aborted.
  *
- * @example const { apply } = childrenOf(widget, { kind: Widget, kube: asStored(cache), live: asStored(kube), owns: [Pod], fieldManager: "widgets", log, signal });
+ * @example const { apply } = childrenOf(widget, { kind: Widget, kube: asStored(cache), live: asStored(kube), owns: [Pod], fieldManager: "widgets", signal });
  */
 export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions): Children {
-  const { kube, live, owns, fieldManager, log, signal } = options;
+  const { kube, live, owns, fieldManager, signal } = options;
   const declared = <C extends KubeObject>(kind: Kind<C>): Kind<C> => {
     if (owns.some((each) => isSameKind(each, kind))) return withManagers(kind);
     throw new ConfigurationError(
@@ -66,10 +64,6 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
   const checked = <C extends KubeObject>(child: Stored<C> | undefined) => {
     if (child !== undefined) checkOwner(child, owner, fieldManager);
     signal.throwIfAborted();
-    return child;
-  };
-  const told = <C extends KubeObject>(message: string, child: Stored<C>): Stored<C> => {
-    log.info(message, { child: `${child.kind}/${child.metadata.name}` });
     return child;
   };
   return {
@@ -85,9 +79,8 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
         apply: kube.apply.bind(kube),
         mergePatch: kube.mergePatch.bind(kube),
       };
-      const { object, changed } = await applyWhenDifferent(writer, kind, wanted, { fieldManager });
-      const child = object as Stored<typeof wanted>;
-      return changed ? told("Child applied", child) : child;
+      const { object } = await applyWhenDifferent(writer, kind, wanted, { fieldManager });
+      return object as Stored<typeof wanted>;
     },
     create: async (given, draft) => {
       const kind = declared(given);
@@ -96,7 +89,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       if (found !== undefined) return found;
       await checkCurrent(owner, options);
       try {
-        return told("Child created", await kube.create(kind, wanted));
+        return await kube.create(kind, wanted);
       } catch (error) {
         const existing = isKubeError(error, "alreadyExists")
           ? checked(await live.get(kind, keyOf(wanted)))
@@ -119,7 +112,7 @@ export function childrenOf(owner: Stored<KubeObject>, options: ChildrenOptions):
       if (child.metadata.deletionTimestamp !== undefined) return;
       // by default, the Pods of a Job would stay
       const how = { uid: child.metadata.uid, propagationPolicy: "Background" } as const;
-      if (await kube.delete(declared(kind), keyOf(child), how)) told("Child deleted", child);
+      await kube.delete(declared(kind), keyOf(child), how);
     },
   };
 }

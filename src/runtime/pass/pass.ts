@@ -9,6 +9,9 @@ import { keyOf, type Stored, type StoredKube } from "../../kube/stored.ts";
 import { isOutOfTime, type Reconciler, type Result } from "../controller/reconciler.ts";
 import { TerminalError } from "../controller/terminal-error.ts";
 import type { EventNote, EventRecorder } from "../events/event-recorder.ts";
+import { logWrites } from "../logging/log-writes.ts";
+import { createPassLogger } from "../logging/pass-logger.ts";
+import { redactMessage } from "../logging/secret-shapes.ts";
 import { isResource } from "../program/resource.ts";
 import { type Children, childrenOf } from "./children.ts";
 import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
@@ -65,7 +68,10 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
   readonly kube: StoredKube;
   /** The API server without the cache: ask it before an action that cannot be undone. */
   readonly live: StoredKube;
-  /** Adds the object's name to each line. */
+  /**
+   * Adds the object and the running step to each line. Every write of the pass gets its line
+   * without a call.
+   */
   readonly log: Logger;
   /** Use it instead of `Date.now`, so that tests control the time. */
   readonly clock: Clock;
@@ -122,14 +128,17 @@ const failureReasons: ReadonlySet<string | undefined> = new Set(["InvalidSpec", 
  */
 export function createObjectReconciler<T extends KubeObject>(
   definition: PassDefinition<T>,
-  deps: PassDependencies,
+  shared: PassDependencies,
 ): Reconciler {
   const { kind, finalizer } = definition;
-  const { kube } = deps;
   return {
     reconcile: async (request, signal) => {
-      const object = await kube.get(kind, kind.namespaced ? request : { name: request.name });
+      const key = kind.namespaced ? request : { name: request.name };
+      const object = await shared.kube.get(kind, key);
       if (object === undefined) return {};
+      const log = createPassLogger(shared.log, shared.clock, { kind: kind.kind, ...keyOf(object) });
+      const kube = logWrites(shared.kube, log);
+      const deps = { ...shared, log, kube, live: logWrites(shared.live, log) };
       const run = (current: Stored<T>, fn: ReconcileFunction<T>) =>
         runPass(current, fn, definition, { ...deps, signal });
       if (object.metadata.deletionTimestamp === undefined) {
@@ -167,15 +176,14 @@ async function runPass<T extends KubeObject>(
   { kind, owns, writing }: PassDefinition<T>,
   deps: PassDependencies & { readonly signal: AbortSignal },
 ): Promise<Result> {
-  const { kube, live, events, clock, signal } = deps;
-  const { namespace, name, uid, generation } = object.metadata;
-  const log = deps.log.child({ kind: kind.kind, namespace, name });
+  const { kube, live, events, clock, log, signal } = deps;
+  const { namespace, uid, generation } = object.metadata;
   const within = (of: Kind) => (of.namespaced && namespace !== undefined ? { namespace } : {});
   const seen = (object as { status?: Status }).status;
   let status: Status = { ...seen };
   const updates = new Map<string, ConditionUpdate>();
   const pass: Pass<T> = {
-    ...childrenOf(object, { ...deps, kind, owns, log }),
+    ...childrenOf(object, { ...deps, kind, owns }),
     get: async (of, named) => {
       if (!of.namespaced || namespace !== undefined)
         return kube.get(of, { ...within(of), name: named });
@@ -191,7 +199,7 @@ async function runPass<T extends KubeObject>(
       const word = typeof value === "string" ? value : value ? "True" : "False";
       updates.set(condition.type, {
         ...condition,
-        message,
+        message: message && redactMessage(message),
         status: word,
         observedGeneration: generation,
       });

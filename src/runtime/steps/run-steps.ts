@@ -40,6 +40,7 @@ export async function runSteps<Reason extends string = string>(
 ): Promise<Result> {
   const runner = createStepRunner<Reason>({
     signal: pass.signal,
+    log: pass.log,
     onError: (error, step) => reportFailure(pass, step, error),
   });
   const running = new Set<string>();

@@ -1,3 +1,5 @@
+import type { Logger } from "../../kube/logger.ts";
+import type { PassLogger } from "../logging/pass-logger.ts";
 import type { StepOutcome } from "./outcome.ts";
 
 /** The outcome of a step, with what the step has found for later ones. */
@@ -43,6 +45,8 @@ export interface StepRunner<Reason extends string = string> {
 /**
  * Creates the runner for one pass of a controller that writes its status itself. Others use
  * `runSteps`. `onError` returns the outcome of a step that has thrown, or throws to end the pass.
+ * If `log` is the logger of a pass, its lines name the running step, and it logs each step's outcome
+ * and duration at `debug`.
  *
  * @example
  * const steps = createStepRunner({ signal, onError: (cause, step) => blocked("StepFailed", `${step}: ${String(cause)}`, 3000) });
@@ -51,8 +55,10 @@ export interface StepRunner<Reason extends string = string> {
 export function createStepRunner<Reason extends string = string>({
   signal,
   onError,
+  log,
 }: {
   readonly signal: AbortSignal;
+  readonly log?: Logger | PassLogger | undefined;
   readonly onError: (
     error: unknown,
     step: string,
@@ -73,7 +79,9 @@ export function createStepRunner<Reason extends string = string>({
   return {
     run: async (name, step, { needs = [], reportBefore } = {}) => {
       if (!isDone(...needs)) return { outcome: { state: "notYet" } };
-      const result = await attempt(name, step);
+      const result = await (log !== undefined && "duringStep" in log
+        ? log.duringStep(name, () => attempt(name, step))
+        : attempt(name, step));
       const place = results.findIndex((each) => each === reportBefore);
       results.splice(place === -1 ? results.length : place, 0, result);
       return result;

@@ -125,7 +125,7 @@ describe("the tutorial", () => {
     await type(build.replace(/^docker .*$/m, ""));
     await loadImage(`${registry}/curry:1`);
     const printed = await type(deploy);
-    expect(printed).toContain('"message":"Child applied"');
+    expect(printed).toContain('"message":"Created"');
     expect(printed).not.toMatch(/"level":"(error|warn)"/);
     const pod = await kubectl([
       "get",

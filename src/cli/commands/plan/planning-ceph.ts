@@ -6,7 +6,8 @@ import type {
   CephIdentity,
 } from "../../../ceph/ceph.ts";
 import { type CephError, isCephError } from "../../../ceph/ceph-error.ts";
-import { cephxKeyType, makeCephxKey } from "../../../ceph/cephx-key.ts";
+import { makeCephxKey } from "../../../ceph/cephx-key.ts";
+import { isSecretArgument } from "../../../ceph/describe-command.ts";
 import { isMutation } from "../../../ceph/is-mutation.ts";
 import { once } from "./read-once.ts";
 
@@ -105,13 +106,13 @@ function withoutSecrets(
   { prefix, ...args }: CephCommand,
   secret: readonly string[] = [],
 ): CephCommand {
-  const isSecret = (name: string, value: CephCommand[string]) =>
-    secret.includes(name) ||
-    [value].flat().some((each) => typeof each === "string" && cephxKeyType(each) !== undefined);
   return {
     prefix,
     ...Object.fromEntries(
-      Object.entries(args).map(([name, value]) => [name, isSecret(name, value) ? hidden : value]),
+      Object.entries(args).map(([name, value]) => [
+        name,
+        isSecretArgument(name, value, secret) ? hidden : value,
+      ]),
     ),
   };
 }

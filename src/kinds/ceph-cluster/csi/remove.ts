@@ -6,7 +6,6 @@ import {
   isKubeError,
   type Kind,
   type KubeObject,
-  keyOf,
   missingRight,
   type Stored,
 } from "../../../kube/index.ts";
@@ -79,5 +78,4 @@ const refersTo =
 async function deleteOnce(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<void> {
   if (object.metadata.deletionTimestamp !== undefined) return;
   await deleteStored(act.kube, kind, object);
-  act.log.info("removed", { kind: kind.kind, ...keyOf(object) });
 }

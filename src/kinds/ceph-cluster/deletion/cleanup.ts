@@ -196,8 +196,7 @@ async function create(
   );
   const image = (running && requestedImageOf(running)) ?? world.context.spec.image;
   const job = cleanupJob(world.context, { hostname, fsid, image });
-  if (await createOnce(() => act.kube.create(Job, job)))
-    act.log.info("created", { kind: "Job", name: job.metadata.name });
+  await createOnce(() => act.kube.create(Job, job));
 }
 
 /**
@@ -206,7 +205,6 @@ async function create(
  */
 async function stop(act: Act, kind: Kind, object: Stored<KubeObject>): Promise<void> {
   await deleteStored(act.kube, kind, object, { propagationPolicy: "Foreground" });
-  act.log.info("deleted", { kind: kind.kind, name: object.metadata.name });
 }
 
 async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
@@ -217,7 +215,6 @@ async function start(world: World, act: Act, job: Named<Job>): Promise<void> {
     { namespace: context.namespace, name },
     { metadata: { uid }, spec: { suspend: false } },
   );
-  act.log.info("started", { kind: "Job", name });
 }
 
 async function removeOld(act: Act, jobs: readonly Stored<Job>[]): Promise<void> {

@@ -396,15 +396,12 @@ async function carryOutOne(
         { namespace: context.namespace, name: action.name },
         { uid: action.uid },
       );
-      act.log.info("removed", { kind: "PodDisruptionBudget", name: action.name });
       return;
     case "setNoout":
       if (ceph !== undefined) await setBucketFlag(act.ceph, action.domain, "noout", { signal });
-      act.log.info("noout set", { domain: action.domain });
       return;
     case "unsetNoout":
       if (ceph !== undefined) await unsetBucketFlag(act.ceph, action.domain, "noout", { signal });
-      act.log.info("noout unset", { domain: action.domain });
       return;
   }
 }

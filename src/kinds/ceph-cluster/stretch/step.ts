@@ -50,10 +50,8 @@ export async function ensureTiebreaker(
     .map(({ id }) => id);
   const arbiter = candidates.find((id) => id === monmap.tiebreaker_mon) ?? candidates.at(-1);
   const isEnabled = monmap.stretch_mode === true;
-  if (isEnabled && arbiter !== undefined && arbiter !== monmap.tiebreaker_mon) {
+  if (isEnabled && arbiter !== undefined && arbiter !== monmap.tiebreaker_mon)
     await setTiebreaker(act.ceph, arbiter);
-    act.log.info("changed the tie-breaker", { namespace: world.context.namespace, mon: arbiter });
-  }
   return { outcome: done, found: { isEnabled, arbiter } };
 }
 

@@ -1,7 +1,13 @@
 import { type KubeReader, Pod, type StoredReader } from "../../kube/index.ts";
 
-/** The names of the running mon Pods of a namespace, sorted by name, with the ready ones first. */
-export async function runningMonPods(kube: KubeReader, namespace: string): Promise<string[]> {
+/** A Pod in which a command can run. */
+export interface MonPod {
+  readonly name: string;
+  readonly node: string | undefined;
+}
+
+/** The running mon Pods of a namespace, sorted by name, with the ready ones first. */
+export async function runningMonPods(kube: KubeReader, namespace: string): Promise<MonPod[]> {
   // both this operator and Rook set these labels on mon Pods
   const pods = await (kube as StoredReader).list(Pod, {
     namespace,
@@ -15,7 +21,11 @@ export async function runningMonPods(kube: KubeReader, namespace: string): Promi
       (condition) => condition.type === "Ready" && condition.status === "True",
     ) ?? false;
   return running
-    .map((pod) => ({ name: pod.metadata.name, rank: isReady(pod) ? 0 : 1 }))
+    .map((pod) => ({
+      name: pod.metadata.name,
+      node: pod.spec?.nodeName,
+      rank: isReady(pod) ? 0 : 1,
+    }))
     .sort((a, b) => a.rank - b.rank || a.name.localeCompare(b.name))
-    .map(({ name }) => name);
+    .map(({ name, node }) => ({ name, node }));
 }

@@ -28,7 +28,9 @@ interface Waiting {
 export function openScriptSession(
   open: OpenPodSession,
   place: { readonly namespace: string; readonly pod: string },
+  node?: string,
 ): ScriptSession {
+  const where = node === undefined ? `Pod ${place.pod}` : `Pod ${place.pod} on ${node}`;
   const waiting = new Map<unknown, Waiting>();
   let lastId = 0;
   let isRetired = false;
@@ -67,7 +69,7 @@ export function openScriptSession(
       const fail = (why: string): void => {
         isRetired = true;
         leave();
-        reject(new CephError("unreachable", prefix, `no answer from Pod ${place.pod}: ${why}`));
+        reject(new CephError("unreachable", prefix, `no answer from ${where}: ${why}`));
       };
       const giveUp = (): void => fail("the caller no longer waits");
       if (givenUp.aborted) return giveUp();

@@ -21,6 +21,7 @@ function monPod(name: string, phase: string, ready: boolean): Pod {
     apiVersion: "v1",
     kind: "Pod",
     metadata: { name, namespace: "rook-ceph", labels: { app: "rook-ceph-mon" } },
+    spec: { nodeName: "node1", containers: [] },
     status: { phase, conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
   };
 }
@@ -144,7 +145,8 @@ describe("the exec transport", () => {
 
     expect(await result).toMatchObject({
       code: "unreachable",
-      words: "no answer from Pod mon-c: the program exited with code 127: sh: python3: not found",
+      words:
+        "no answer from Pod mon-c on node1: the program exited with code 127: sh: python3: not found",
     });
     expect(sessions.map(({ target }) => target.pod)).toEqual(["mon-c", "mon-b"]);
   });

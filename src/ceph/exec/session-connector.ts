@@ -59,7 +59,7 @@ function connect({ open, kube, clock }: SessionConnectorOptions, identity: CephI
     const other = usable();
     if (other !== undefined) return other;
     opened += 1;
-    current = openScriptSession(open, { namespace, pod });
+    current = openScriptSession(open, { namespace, pod: pod.name }, pod.node);
     return current;
   };
   const send = async (

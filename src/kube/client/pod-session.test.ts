@@ -40,6 +40,16 @@ test.each([
   expect(await talk(server, ["cat"], "hello")).toEqual([why]);
 });
 
+test("a session on a node that is off ends with the cause, and without the URL", async () => {
+  const cause = "dial tcp 10.0.0.2:10250: connect: no route to host";
+  const url = "https://10.0.0.2:10250/exec/default/web/web?command=python3&command=import+sys%0A";
+  const server = createServer((_, response) =>
+    sendStatus(response, 500, { message: `error sending request: Post "${url}": ${cause}` }),
+  );
+  const [why] = await talk(server, ["cat"], "hello");
+  expect(why).toBe(`its node does not answer (${cause})`);
+});
+
 test("a session delivers whole lines, and then the exit code with the last error", async () => {
   const server = createServer().on("upgrade", acceptExec(["v4.channel.k8s.io"]));
   const long = "€".repeat(100_000);

@@ -74,8 +74,13 @@ function sayExit(code: number, errors: string): string {
   return `the program exited with code ${code}${last === "" ? "" : `: ${last}`}`;
 }
 
+/** The API server quotes the URL at which it has called the kubelet, with the whole command. */
+const silentKubelet = /"https?:\/\/[^"]*\/exec\/[^"]*": (.+?)(?: \(HTTP \d+\))?$/s;
+
 function sayFailure(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
+  const cause = silentKubelet.exec(error.message)?.[1];
+  if (cause !== undefined) return `its node does not answer (${cause})`;
   const isForbidden = isKubeError(error) && error.httpStatus === 403;
   const remedy = isForbidden ? '; give this user the verbs "get" and "create" on pods/exec' : "";
   return error.message.replace(/^Cannot exec in Pod \S+: /, "") + remedy;

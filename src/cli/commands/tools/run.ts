@@ -63,7 +63,7 @@ export async function runTool(
     io.stdout.on("error", (error) => reader.abort(error));
     const session = createExecSessions(credentials)({
       namespace,
-      pod,
+      pod: pod.name,
       container: "mon",
       command: toolCommand(line),
       input: hasInput ? "ending" : "open",

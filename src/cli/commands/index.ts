@@ -36,9 +36,10 @@ export const commands = {
     flags: {
       ...clusterFlags,
       ...outputFlag,
-      all: { about: "show every problem and claim, also beyond one screen" },
+      all: { about: "show all problems and claims, even if they do not fit on the screen" },
       watch: { short: "w", about: "look again until you stop it" },
       wait: { about: "wait until there are at most warnings" },
+      "wait-for-rebalance": { about: "like --wait, and also wait until Ceph moves no data" },
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 10m" },
     },
     operands: "[pvc/NAME | pod/NAME]",
@@ -47,6 +48,7 @@ export const commands = {
       ["status pod/db-0 -n shop", "follow a Pod's volumes from its claims to Ceph"],
       ["status --watch", "follow an update"],
       ["status --wait --timeout 30m", "in a script, after kubectl apply"],
+      ["status --wait-for-rebalance --timeout 12h", "after adding a disk"],
     ],
     run: async ({ flags, operands }, io) =>
       (await import("./status/run.ts")).runStatus(flags, io, operands),
@@ -444,7 +446,7 @@ export const commands = {
       file: {
         short: "f",
         value: "FILE",
-        about: "a new file, or a folder for it; default: standard output",
+        about: "the file to create, or its directory; default: standard output",
       },
       "new-key": {
         value: "FILE",

@@ -15,11 +15,11 @@ import { withKubernetes } from "../../shared/cluster/connect.ts";
 import { decide, examine, renderStatus, type Status } from "../../shared/diagnosis/index.ts";
 import { poll, sleepUnlessAborted } from "../../shared/waiting/poll.ts";
 import { findSubject, readSubject } from "./subject.ts";
-import { awaitedIn, exitCodeOf } from "./verdict.ts";
+import { exitCodeOf, sayAwaited } from "./verdict.ts";
 
 /** The command line of `jackdaw status`. */
 export type StatusFlags = Texts<"namespace" | "kubeconfig" | "context" | "output" | "timeout"> &
-  Switches<"watch" | "wait" | "all">;
+  Switches<"watch" | "wait" | "wait-for-rebalance" | "all">;
 
 /** What `follow` needs. */
 export interface Following {
@@ -33,10 +33,14 @@ export interface Following {
    * until `stop`.
    */
   readonly waitMs: number | undefined;
+  /** Whether the wait also lasts while Ceph moves data. */
+  readonly awaitsRebalance: boolean;
 }
 
 /** Milliseconds between two looks, at least. */
 const pauseMs = 2000;
+/** Milliseconds within which Ceph shows that data has begun to move; OSDs report every 5 s. */
+const reportMs = 15_000;
 /** The lines that the status may fill where no terminal says how many it has. */
 const usualHeight = 50;
 
@@ -46,10 +50,12 @@ const usualHeight = 50;
  * @throws SettingsError, ConfigurationError, KubeError
  */
 export async function runStatus(
-  flags: StatusFlags,
+  given: StatusFlags,
   io: Io,
   operands: readonly string[] = [],
 ): Promise<number> {
+  const awaitsRebalance = given["wait-for-rebalance"];
+  const flags = { ...given, wait: given.wait || awaitsRebalance };
   const wanted = readSubject(operands);
   const waitMs = waitMsOf(flags);
   return withKubernetes(flags, { env: io.env, agent: "jackdaw-status" }, async (connection) => {
@@ -80,10 +86,13 @@ export async function runStatus(
     const last =
       stop === undefined
         ? await look()
-        : await follow({ look, show: liveOutput(flags, io), clock, stop, waitMs });
+        : await follow({ look, show: liveOutput(flags, io), clock, stop, waitMs, awaitsRebalance });
     // a watch has shown it already
     if (!flags.watch && !(flags.wait && redraws(flags, io))) io.print(textOf(last, flags, io));
-    return flags.wait && awaitedIn(last) === undefined ? 0 : exitCodeOf(last);
+    if (!flags.wait) return exitCodeOf(last);
+    if (sayAwaited(last, awaitsRebalance) === undefined) return 0;
+    // a cluster whose data still moves may be healthy
+    return Math.max(exitCodeOf(last), exitCodeOf({ state: "progress" }));
   });
 }
 
@@ -111,7 +120,14 @@ function waitMsOf({ wait, timeout }: StatusFlags): number | undefined {
  *
  * @throws KubeError if the last look has failed, or one fails for good
  */
-export async function follow({ look, clock, show, stop, waitMs }: Following): Promise<Status> {
+export async function follow(following: Following): Promise<Status> {
+  const { look, clock, show, stop, waitMs, awaitsRebalance } = following;
+  let calmSince: number | undefined;
+  const isOver = (seen: Status | Error): boolean => {
+    const isCalm = !(seen instanceof Error) && sayAwaited(seen, awaitsRebalance) === undefined;
+    calmSince = isCalm ? (calmSince ?? clock.now()) : undefined;
+    return calmSince !== undefined && (!awaitsRebalance || clock.now() - calmSince >= reportMs);
+  };
   const result = await poll(clock, {
     look: async () => {
       const seen = await look().catch((error: unknown) => {
@@ -121,8 +137,7 @@ export async function follow({ look, clock, show, stop, waitMs }: Following): Pr
       show(seen);
       return seen;
     },
-    isDone: (seen) =>
-      waitMs !== undefined && !(seen instanceof Error) && awaitedIn(seen) === undefined,
+    isDone: (seen) => waitMs !== undefined && isOver(seen),
     // a large cluster gets as much rest as a look takes
     pauseMs: (lookMs) => Math.max(pauseMs, lookMs),
     timeoutMs: waitMs,
@@ -154,7 +169,7 @@ function liveOutput(flags: StatusFlags, io: Io): Following["show"] {
       return void io.print(
         `\u001b[H\u001b[J${isError ? `${printable(result.message)}\n` : textOf(result, flags, io)}`,
       );
-    const awaited = isError ? result.message : awaitedIn(result)?.summary;
+    const awaited = isError ? result.message : sayAwaited(result, flags["wait-for-rebalance"]);
     const essence =
       (isError || !flags.watch
         ? awaited

@@ -20,3 +20,23 @@ export function awaitedIn({
       (!isOfTenant || subject !== undefined) && severity !== "warning" && severity !== "note",
   );
 }
+
+/**
+ * Why data may still be moving; undefined if Ceph shows that none is. Misplaced data raises no
+ * health check, so it is no problem of the status.
+ */
+function awaitedRebalance({
+  ceph,
+  placementGroups,
+}: Pick<Status, "ceph" | "placementGroups">): string | undefined {
+  if (ceph?.isLive !== true) return "Ceph has not told this command whether data is moving";
+  const { total = 0, moving = 0, inactive = 0 } = placementGroups ?? {};
+  if (moving > 0) return `Ceph moves the data of ${moving} of ${total} placement groups`;
+  // a placement group peers before its data moves
+  return inactive > 0 ? `${inactive} of ${total} placement groups are not active yet` : undefined;
+}
+
+/** What a wait is still waiting for, in words; undefined if it is over. */
+export function sayAwaited(status: Status, awaitsRebalance: boolean): string | undefined {
+  return awaitedIn(status)?.summary ?? (awaitsRebalance ? awaitedRebalance(status) : undefined);
+}

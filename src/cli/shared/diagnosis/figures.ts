@@ -41,8 +41,9 @@ export interface Figures {
         readonly roomBytes: number;
       }[]
     | undefined;
+  /** `moving` counts those that Ceph recovers or backfills, and those that wait for that. */
   readonly placementGroups:
-    | { readonly total: number; readonly clean: number; readonly inactive: number }
+    | Readonly<Record<"total" | "clean" | "inactive" | "moving", number>>
     | undefined;
   /** Copies of objects that Ceph has yet to make or move; undefined if there are none. */
   readonly recovery: Recovery | undefined;

@@ -25,7 +25,7 @@ import {
   startingProblems,
   troubleProblems,
 } from "./problems/daemons.ts";
-import { deletionProblems } from "./problems/deletions.ts";
+import { deletionProblems, stoppedClusterProblems } from "./problems/deletions.ts";
 import { wornDiskProblems } from "./problems/disks.ts";
 import { drainProblems } from "./problems/drains.ts";
 import { driverProblems } from "./problems/drivers.ts";
@@ -49,6 +49,7 @@ import { networkProblems } from "./problems/network.ts";
 import { type ObjectState, objectStates } from "./problems/object-states.ts";
 import { objectProblems } from "./problems/objects.ts";
 import { takenMdsProblems } from "./problems/preserved-filesystems.ts";
+import { sharedNodeProblems } from "./problems/shared-nodes.ts";
 import { refusalProblems, workloadProblems } from "./problems/workloads.ts";
 import { logProblems } from "./rook/errors.ts";
 import { unattendedProblems, updateProblems } from "./rook/unfinished-update.ts";
@@ -100,6 +101,12 @@ export const finders: readonly Finder[] = [
     find: ({ seen, operator, states }) =>
       deletionProblems(seen.deletions, seen.namespace, operator.type === "running" ? [] : states),
     explains: ["namespace", "cluster", "recovery", "operator", ...anyDaemon],
+  },
+  {
+    name: "daemons that a deletion has stopped",
+    find: ({ seen, states }) => stoppedClusterProblems(seen, states),
+    explains: ["recovery", ...anyDaemon],
+    follows: ["namespace"],
   },
   {
     name: "missing cluster",
@@ -282,6 +289,10 @@ export const finders: readonly Finder[] = [
   {
     name: "hostnames",
     find: ({ seen }) => hostnameProblems(seen),
+  },
+  {
+    name: "daemons that share a node",
+    find: ({ seen, drained, away }) => sharedNodeProblems(seen, [...drained, ...away]),
   },
   {
     name: "volumes that are gone",

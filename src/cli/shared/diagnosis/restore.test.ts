@@ -4,11 +4,11 @@ import { expect, test } from "@jest/globals";
 import { setPower } from "../../../../test/support/applications.ts";
 import { decideChecked } from "../../../../test/support/decide-checked.ts";
 import { goBack, runFor } from "../../../../test/support/go-back.ts";
-import { monsOf, sayOf, startWith } from "../../../../test/support/mon-world.ts";
+import { change, monsOf, sayOf, startWith } from "../../../../test/support/mon-world.ts";
 import { namespace, patchSpec, setDisks } from "../../../../test/support/osd-world.ts";
-import { commandsOf, screen } from "../../../../test/support/status-scene.ts";
+import { commandsOf, operatorDeployment, screen } from "../../../../test/support/status-scene.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
-import { keyOf, Pod } from "../../../kube/index.ts";
+import { Deployment, keyOf, Pod, Service } from "../../../kube/index.ts";
 import { typedStore } from "../../../simkube/index.ts";
 import { observe } from "./observe.ts";
 
@@ -85,4 +85,31 @@ test("the operator still asks Ceph after the Pods of the mons' silent kubelets w
   expect(await monsOf(world)).toMatchObject({ quorum: "abc" });
   expect((await sayOf(world)).message).not.toMatch(/0 of 3 in quorum|restore the quorum/);
   expect((await world.cluster()).status?.ceph?.details?.["error"]).toBeUndefined();
+});
+
+test("a Service that has taken a mon's address is the cause, and no firewall", async () => {
+  const world = await startWith(3);
+  await world.kube.create(Deployment, operatorDeployment("Jackdaw"));
+  const snapshot = world.save();
+  const annotations = { "mon.rook.io/replace": "yes-really-replace-mon-a" };
+  await change(world, Deployment, "rook-ceph-mon-a", { metadata: { annotations } });
+  await runFor(world, 120);
+  await world.settle();
+  const service = await world.kube.get(Service, { namespace, name: "rook-ceph-mon-d" });
+  const restored = await goBack(world, snapshot);
+  await restored.kube.create(Service, {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { namespace: "default", name: "web" },
+    spec: { clusterIP: service?.spec?.clusterIP ?? "", ports: [{ port: 80 }] },
+  });
+
+  await runFor(restored, 300, 60);
+  const status = await look(restored);
+
+  expect(status.problems[0]).toMatchObject({
+    code: "MonServiceWrong",
+    evidence: [expect.stringMatching(/^mon d has \S+, but its Service is missing/)],
+  });
+  expect(screen(status)).not.toContain("firewalls");
 });

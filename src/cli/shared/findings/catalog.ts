@@ -65,6 +65,11 @@ export const catalog = {
       remedy:
         "Follow the remedy before you do anything else, and see [A deleted namespace](../recover/cancel-a-deletion.md#a-deleted-namespace).",
     },
+    StoppedByDeletion: {
+      meaning:
+        "The CephCluster is being deleted, and Kubernetes has already deleted its daemons, although pools, other objects or volumes still need them. A deletion in the foreground does this, for example when Argo CD prunes the CephCluster.",
+      remedy: "If the deletion is a mistake, [cancel it](../recover/cancel-a-deletion.md).",
+    },
     ClaimsBeingDeleted: {
       meaning: "The claims of mons or OSDs are deleted, and only their Pods keep them.",
       remedy: "Restart nothing until their volumes have the reclaim policy `Retain`.",
@@ -99,13 +104,15 @@ export const catalog = {
     },
     CertificateExpired: {
       meaning:
-        "The certificate of a store's RGWs has expired. This is an outage, unless its Secret has `insecureSkipVerify`.",
-      remedy: "Renew it, or see why cert-manager has not. Under Rook, then restart the RGWs.",
+        "The certificate of a store's RGWs has expired, so S3 clients reject their HTTPS connections. This is an outage, unless the certificate's Secret has the key `insecureSkipVerify`.",
+      remedy:
+        "Renew the certificate. If cert-manager issues it, find out why the renewal has failed. If Rook is the operator, restart the RGWs afterwards.",
     },
     CertificateExpiring: {
       meaning:
         "The certificate of a store's RGWs has less than 14 days and less than a sixth of its life left. Once Jackdaw's operator warns of it, the code is `AtRisk`.",
-      remedy: "Renew it, or see why cert-manager has not. Under Rook, then restart the RGWs.",
+      remedy:
+        "Renew the certificate. If cert-manager issues it, find out why the renewal has failed. If Rook is the operator, restart the RGWs afterwards.",
     },
     CertificateNotLoaded: {
       meaning:
@@ -162,7 +169,7 @@ export const catalog = {
     },
     PodFailing: {
       meaning:
-        "Another Pod or Job of Ceph, Rook or the drivers has failed for 2 minutes, or has not been ready for 10. An evicted Pod without a ready successor and a failed Job count for a day. A standby provisioner without a node is a note.",
+        "A Pod or Job of Ceph, Rook or the drivers that is not a daemon has been failing for 2 minutes, or has not been ready for 10 minutes. The command reports a failed Job, and an evicted Pod without a ready successor, for one day. If a standby provisioner cannot be scheduled, the severity is only `NOTE`.",
       remedy:
         "Correct what the error names. Delete an evicted Pod or a failed Job that you have dealt with.",
     },
@@ -219,8 +226,9 @@ export const catalog = {
         "Get that cluster back with [`jackdaw recover`](../recover/new-kubernetes.md). Empty the folder only if nobody needs its data.",
     },
     MonServiceWrong: {
-      meaning: "Under Rook, no Service has the address of a mon.",
-      remedy: "Create the Service again, with the mon's address as its `clusterIP`.",
+      meaning: "The Service of a mon is missing, or does not have the address of that mon.",
+      remedy:
+        "If another Service has taken the address, delete that Service. Under Rook, create the mon's Service again, with the mon's address as its `clusterIP`.",
     },
     MonFamilyWrong: {
       meaning:
@@ -254,6 +262,16 @@ export const catalog = {
       meaning:
         "A file system without a CephFilesystem, such as a preserved one, has taken an MDS of another file system. Ceph does not give it back.",
       remedy: "Run the commands of the problem, or create the CephFilesystem again.",
+    },
+    MDSsLaggy: {
+      meaning:
+        "The MDS of a rank no longer reports to the mons, and no standby MDS can take over, so the clients of the file system wait. Ceph notices this before Kubernetes notices a lost node.",
+      remedy: "Check that the node of that MDS is up, and that it reaches the mons.",
+    },
+    DaemonsShareNode: {
+      meaning:
+        "All MDSs of a file system, or all RGWs of an object store, have run on one node for 10 minutes, although another node could take one of them. If that node fails, clients wait until new Pods run. This happens when the nodes start at different times. The operator does not move the Pods.",
+      remedy: "Delete the Pod that the problem names. Kubernetes then schedules it again.",
     },
     RankNotActive: {
       meaning:
@@ -508,8 +526,10 @@ export const catalog = {
       remedy: "End the client that the command names.",
     },
     ImageNotPrimary: {
-      meaning: "The image is the receiving side of a [mirror](../sites/mirroring.md).",
-      remedy: "Fail over to this cluster.",
+      meaning:
+        "The RBD image is a [mirrored copy](../sites/mirroring.md) whose primary image is in another cluster, so Pods cannot write to it here.",
+      remedy:
+        "Use the volume in the other cluster. If that cluster is lost, fail over to this one.",
     },
     VolumeGone: {
       meaning:

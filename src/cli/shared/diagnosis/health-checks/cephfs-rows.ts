@@ -34,6 +34,20 @@ export const helpRank = ({ daemon, pod }: Named) => [
   ),
 ];
 
+const helpWithCache: Readonly<Advice> = advise(
+  `${raiseMemory}, which also sets the size of the cache; or restart the Pods that keep many files open`,
+);
+
+const helpWithReplayCache = ({ pod }: Named) => [
+  advise(
+    "this MDS is in standby-replay and has no clients, so you can restart it to empty its cache",
+    command`kubectl delete pod ${pod}`,
+  ),
+  advise(
+    "if the warning returns, set `metadataServer.activeStandby` of the CephFilesystem to false",
+  ),
+];
+
 /** Why no MDS has a rank. */
 function explainVacancy(named: Named): Advice {
   const { filesystem, isFilesystemStopped, standbys = 0 } = named;
@@ -191,13 +205,8 @@ export const cephfsRows: readonly Row[] = [
   {
     codes: ["MDS_CACHE_OVERSIZED", "MDS_CLIENT_RECALL", "MDS_CLIENT_RECALL_MANY"],
     severity: "warning",
-    meaning:
-      "clients keep more files in use than the cache of the MDS should hold, so it may run out of memory",
-    remedy: () => [
-      advise(
-        `${raiseMemory}, which also sets the size of the cache; or restart the Pods that keep many files open`,
-      ),
-    ],
+    meaning: "the cache of an MDS is larger than it should be, so the MDS may run out of memory",
+    remedy: (named) => (named.isStandbyReplay ? helpWithReplayCache(named) : [helpWithCache]),
   },
   {
     codes: ["MDS_CLIENTS_LAGGY", "MDS_CLIENTS_LAGGY_MANY"],

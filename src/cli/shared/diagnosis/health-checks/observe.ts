@@ -1,4 +1,5 @@
 import type { Ceph } from "../../../../ceph/ceph.ts";
+import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 import { type CrushMap, crushDump } from "../../../../ceph/commands/crush.ts";
 import { type FsMap, fsDump, takingOver } from "../../../../ceph/commands/fs.ts";
 import {
@@ -66,7 +67,7 @@ export interface CheckFacts {
 export const mostShown = 3;
 
 /**
- * Asks a healthy cluster nothing. It never rejects with an error of Ceph: the checks are worth
+ * Asks a healthy cluster only for the map of its file systems. It never rejects with an error of Ceph: the checks are worth
  * showing without their detail.
  */
 export async function observeChecks(
@@ -84,14 +85,18 @@ export async function observeChecks(
   );
   // nor for a laggy one
   const isLaggy = pgmap.pgs_by_state.some(({ state_name }) => state_name.includes("laggy"));
-  if (heard.length === 0 && !lacksOsds && !mayLackPlaces && !isLaggy) return { raised: [] };
   const has = (pattern: RegExp) => heard.some(([code]) => pattern.test(code));
+  // nor for a laggy MDS that keeps its rank, because no standby can replace it
+  const needsFsMap = hasRanks(health.status) || has(/^(MDS|FS)_/);
+  const askingFsMap = needsFsMap ? orUndefined(fsDump(ceph)) : undefined;
+  if (heard.length === 0 && !lacksOsds && !mayLackPlaces && !isLaggy)
+    return { raised: [], fsMap: await askingFsMap };
   const lacksSpace = mgrmap.available && has(/^OSD_(NEAR|BACKFILL)?FULL$/);
   const [detailed, osdMap, crush, fsMap, use, isOn, crashes = []] = await Promise.all([
     heard.length === 0 ? undefined : orUndefined(healthDetail(ceph)),
     health.osdMap ?? orUndefined(osdDump(ceph)),
     mayLackPlaces || has(/^TOO_FEW_OSDS$/) ? orUndefined(crushDump(ceph)) : undefined,
-    has(/^(MDS|FS)_/) ? orUndefined(fsDump(ceph)) : undefined,
+    askingFsMap,
     lacksSpace ? orUndefined(osdUse(ceph)) : undefined,
     lacksSpace ? orUndefined(isBalancerOn(ceph)) : undefined,
     mgrmap.available && has(/^RECENT_.*CRASH$/) ? orUndefined(newCrashes(ceph)) : undefined,
@@ -123,6 +128,11 @@ export async function observeChecks(
     lacksOsdMap: osdMap === undefined,
     ...(await observePlaces(look, ceph, daemons)),
   };
+}
+
+/** Whether an MDS has a rank in any file system. */
+function hasRanks(status: CephStatus & { readonly fsmap?: { readonly by_rank?: unknown[] } }) {
+  return (status.fsmap?.by_rank ?? []).length > 0;
 }
 
 /** The checks about crashes say who has crashed, and only the report says why. */

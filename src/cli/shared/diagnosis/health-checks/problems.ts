@@ -244,6 +244,9 @@ export function namedBy(
     arePodsReady: ofType.length > 0 && !ofType.some(isUnready),
     standbys: around.fsMap?.standbys.length,
     isFilesystemStopped: map !== undefined && (!map.flags_state.joinable || map.max_mds === 0),
+    isStandbyReplay: Object.values(map?.info ?? {}).some(
+      ({ name, state }) => name === first?.id && state === "up:standby-replay",
+    ),
     helpIfPreserved: helpIfPreserved(seen, around, check),
     isModuleAlwaysOn: alwaysOn.test(check.message),
     isModuleOfCephfs: [check.message, ...lines].some((line) => line.startsWith("Module 'volumes'")),

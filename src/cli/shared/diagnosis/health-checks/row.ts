@@ -35,6 +35,8 @@ export interface Named {
   /** How many MDSs are standby, and whether a user has failed the file system or taken it down. */
   readonly standbys?: number | undefined;
   readonly isFilesystemStopped?: boolean;
+  /** Whether the first daemon is a standby-replay MDS, which has no clients. */
+  readonly isStandbyReplay?: boolean;
   /** The steps for the file systems of the check, if none of them has a CephFilesystem. */
   readonly helpIfPreserved?: readonly Advice[] | undefined;
   /** Whether the check names a module of the mgr that Ceph does not let users disable. */

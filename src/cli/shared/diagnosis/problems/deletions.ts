@@ -1,13 +1,20 @@
 // What Kubernetes is deleting under a cluster. Neither Ceph nor a status shows it before it is too
 // late.
 
+import { CephCluster, isExternal } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
+import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import type { KubeObject } from "../../../../kube/index.ts";
 import { sayObjects } from "../../../../text.ts";
 import { explainDeletedClaims, explainDeletedNamespace } from "../../cluster/deletions.ts";
+import { hasNoDaemon } from "../absence.ts";
 import type { Deletions } from "../observe/deletions.ts";
+import type { Observed } from "../observe.ts";
 import type { Problem } from "../problem.ts";
 import { allDaemonTopics, type Topic } from "../topics.ts";
+import { allClaims } from "./claims.ts";
+import { helpWithDeletion } from "./object-remedies.ts";
+import type { ObjectState } from "./object-states.ts";
 
 /**
  * The deletion of the namespace explains all else that is wrong. `orphans` are the objects for
@@ -45,6 +52,35 @@ export function deletionProblems(
     },
   ];
   return problems.filter((each) => each !== false);
+}
+
+/**
+ * In a deletion in the foreground, Kubernetes deletes the daemons before the CephCluster, whatever
+ * still needs them. A cluster that nothing needs has no clients that could suffer.
+ */
+export function stoppedClusterProblems(seen: Observed, states: readonly ObjectState[]): Problem[] {
+  const { cluster, namespace } = seen;
+  if (cluster?.metadata.deletionTimestamp === undefined || isExternal(cluster)) return [];
+  const claims = allClaims(seen);
+  const hasObjects = states.some(
+    ({ object: { kind, metadata } }) =>
+      kind !== CephCluster.kind && metadata.namespace === namespace,
+  );
+  const isNeeded = claims.length > 0 || hasObjects;
+  if (!isNeeded || !hasNoDaemon(seen, "app", apps.mon)) return [];
+  return [
+    {
+      severity: "outage",
+      code: "StoppedByDeletion",
+      summary: `The deletion of CephCluster ${cluster.metadata.name} has stopped its daemons, so clients cannot read or write`,
+      detail: states.find(({ object }) => object === cluster)?.message,
+      since: Date.parse(cluster.metadata.deletionTimestamp),
+      help: helpWithDeletion(seen, CephCluster.plural, cluster.metadata),
+      claims,
+      explains: ["recovery", ...allDaemonTopics()],
+      follows: ["namespace"],
+    },
+  ];
 }
 
 const claimsCode = "ClaimsBeingDeleted";

@@ -2,7 +2,7 @@
 
 import { isIPv6 } from "node:net";
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
-import { type MdsMap, takingOver } from "../../../../ceph/commands/fs.ts";
+import { type MdsInfo, type MdsMap, takingOver } from "../../../../ceph/commands/fs.ts";
 import { visible } from "../../../../ceph/quote.ts";
 import { parseStamp } from "../../../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
@@ -52,6 +52,7 @@ export function cephCauses(seen: Observed): Problem[] {
     : (around.fsMap?.filesystems ?? []);
   return [
     ...keptDown(seen, around),
+    ...maps.flatMap(({ mdsmap }) => laggyMdsProblems(seen, around, mdsmap)),
     ...maps.flatMap(({ mdsmap }) => rankProblems(seen, around, mdsmap)),
   ];
 }
@@ -105,6 +106,39 @@ function keptDown(seen: Observed, around: Surroundings): Problem[] {
 function restartsOf({ restarting }: Observed, { type, id }: Mentioned): Topic[] {
   const pods = labelled(restarting, "ceph_daemon_id", id);
   return labelled(pods, "ceph_daemon_type", type).map(topicOfObject);
+}
+
+const isLaggy = ({ laggy_since }: MdsInfo) => laggy_since !== undefined;
+
+/**
+ * Ceph gives the rank of a silent MDS to a standby. Without a standby that answers, the MDS keeps
+ * its rank and its state, and is only marked as laggy.
+ */
+function laggyMdsProblems(seen: Observed, around: Surroundings, map: MdsMap): Problem[] {
+  const { standbys = [], ranked = [] } = Object.groupBy(Object.values(map.info), ({ state }) =>
+    state === "up:standby-replay" ? "standbys" : "ranked",
+  );
+  const daemons = ranked.filter(isLaggy).map(({ name }) => ({ type: "mds", id: name }));
+  const hasStandby = [...standbys, ...(around.fsMap?.standbys ?? [])].some((mds) => !isLaggy(mds));
+  if (daemons.length === 0 || hasStandby) return [];
+  return [
+    {
+      severity: "outage",
+      code: "MDSsLaggy",
+      summary: `Clients of file system ${visible(map.fs_name)} wait: ${sayAre(daemons.map(nameOf))} laggy, and no standby MDS can take over`,
+      detail: `a laggy MDS no longer reports to the mons; ${mayBeLost}`,
+      evidence: formatPlaces(around, daemons),
+      help: [
+        advise(
+          "check that the nodes of the MDSs are up, and that they reach the mons; to see these nodes",
+          command`kubectl get pods -l app=rook-ceph-mds -o wide`,
+        ),
+      ],
+      claims: claimsOfFilesystems(seen, [map.fs_name]),
+      explains: ["mds"],
+      follows: ["mds"],
+    },
+  ];
 }
 
 /** A rank whose MDS is not active. The checks report one without an MDS. */

@@ -44,16 +44,27 @@ const helpIfHanging: Readonly<Advice> = advise(
 const checkPath =
   "check the firewalls (ports 3300 and 6789, and the CNI plugin's own), the Pod network with kube-proxy, and the MTU";
 
-/**
- * Rook's mons on the Pod network call each other at the addresses that their Services had at first.
- */
+const helpWithRooksServices: readonly Advice[] = [
+  advise(
+    "create each Service again with the mon's address as its clusterIP; Rook creates a missing one when it restarts",
+  ),
+];
+
+const helpWithServices: readonly Advice[] = [
+  advise(
+    "the operator creates a missing Service as soon as its address is free; if another Service has taken the mon's address, delete that Service",
+    command`kubectl get services -A`,
+  ),
+  advise(
+    "the CephCluster's status says why the Service is wrong",
+    command`kubectl describe cephcluster`,
+  ),
+];
+
+/** Mons on the Pod network call each other at the addresses that their Services had at first. */
 function ofServices(seen: Observed): Verdict | undefined {
   const { services } = seen.network;
-  if (
-    services === undefined ||
-    !isRook(seen) ||
-    seen.cluster?.spec.network?.multiClusterService?.enabled
-  )
+  if (services === undefined || seen.cluster?.spec.network?.multiClusterService?.enabled)
     return undefined;
   const evidence = seen.deployments.filter(isMonDeployment).flatMap((mon) => {
     const id = mon.metadata.labels?.["mon"] ?? "";
@@ -65,11 +76,7 @@ function ofServices(seen: Observed): Verdict | undefined {
       ? []
       : `mon ${id} has ${address}, but its Service ${served === undefined ? "is missing" : `has ${served}`}`;
   });
-  const help = [
-    advise(
-      "create each Service again with the mon's address as its clusterIP; Rook creates a missing one when it restarts",
-    ),
-  ];
+  const help = isRook(seen) ? helpWithRooksServices : helpWithServices;
   const summary = "Mons cannot be reached, because no Service has their addresses";
   return evidence.length === 0 ? undefined : { code: "MonServiceWrong", summary, evidence, help };
 }

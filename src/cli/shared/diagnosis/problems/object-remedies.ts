@@ -281,6 +281,23 @@ function stallOf(
     : undefined;
 }
 
+/** The two ways out of a deletion that would lose data. `plural` is that of the object's kind. */
+export function helpWithDeletion(
+  seen: Observed,
+  plural: string,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+): Advice[] {
+  return [
+    advise(
+      "if it was deleted by mistake, delete nothing else; suspend GitOps, and cancel the deletion with Rook's plugin",
+      command`kubectl rook-ceph -n ${namespace} --operator-namespace ${seen.operatorNamespace} restore-deleted ${plural} ${name}`,
+    ),
+    advise(
+      "only if nobody needs its data, which is then lost for good, delete what holds up the deletion",
+    ),
+  ];
+}
+
 /** The remedies that have a command. */
 function ownRemedy(
   seen: Observed,
@@ -294,15 +311,7 @@ function ownRemedy(
     ) === true;
   const risksData = object.kind === CephCluster.kind || (isHeld && withData.test(object.kind));
   if (risksData && deletionTimestamp !== undefined && reason !== "NotReconciled")
-    return [
-      advise(
-        "if it was deleted by mistake, delete nothing else; suspend GitOps, and cancel the deletion with Rook's plugin",
-        command`kubectl rook-ceph -n ${namespace} --operator-namespace ${seen.operatorNamespace} restore-deleted ${definition.kind.plural} ${name}`,
-      ),
-      advise(
-        "only if nobody needs its data, which is then lost for good, delete what holds up the deletion",
-      ),
-    ];
+    return helpWithDeletion(seen, definition.kind.plural, object.metadata);
   switch (reason) {
     case "ReconcileFailed":
       return [

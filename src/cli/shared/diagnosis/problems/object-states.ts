@@ -2,6 +2,7 @@
 
 import { ObjectBucketClaim } from "../../../../api/object-bucket-claim/object-bucket-claim.ts";
 import { isBucketProvisioner } from "../../../../api/object-bucket-claim/storage-class.ts";
+import { doNotReconcileLabel } from "../../../../daemons/labels.ts";
 import { named } from "../../../../daemons/lookups.ts";
 import { timeOf } from "../../../../daemons/pod/pods.ts";
 import { childKinds } from "../../../../kinds/index.ts";
@@ -125,7 +126,10 @@ function readStatus(seen: Observed, { object }: Managed): Reading {
       ({ observedGeneration }) => observedGeneration !== undefined,
     ) === true;
   const operator = operatorProgram(seen)?.name ?? (isOwn ? "Jackdaw" : "Rook");
-  if (operator !== "Rook" && isOwn) return readOwnStatus(object);
+  if (operator !== "Rook" && isOwn) {
+    const reading = readOwnStatus(object);
+    return reading.reason === "NotReconciled" && isResumed(seen, object) ? unseen : reading;
+  }
   if (lacksClass(seen.csi, object))
     return {
       ...unseen,
@@ -151,6 +155,16 @@ function readStatus(seen: Observed, { object }: Managed): Reading {
   if (complaint === undefined || isCopy) return reading;
   const own = reading === unseen || reading.message === "" ? "" : `${reading.message}; `;
   return { ...reading, message: `${own}Rook's log has: ${complaint}` };
+}
+
+/**
+ * Whether no reason is left for the operator to leave an object alone. The end of a shutdown or of
+ * a recovery changes no generation, so only this shows that the status is outdated.
+ */
+function isResumed(seen: Observed, { metadata }: ManagedObject): boolean {
+  const knowsRecords = seen.gaps.length === 0 && metadata.namespace === seen.namespace;
+  const hasRecord = seen.shutdown !== undefined || seen.recovery !== undefined;
+  return knowsRecords && !hasRecord && metadata.labels?.[doNotReconcileLabel] === undefined;
 }
 
 function readOwnStatus({ metadata, status }: ManagedObject): Reading {

@@ -66,7 +66,7 @@ function count({ mgrmap, pgmap }: CephStatus, has: (states: States) => boolean):
 /** How many PGs there are, and in which states. Undefined without any, or without an active mgr. */
 export function countPgs(
   status: CephStatus,
-): Readonly<Record<"total" | "clean" | "inactive", number>> | undefined {
+): Readonly<Record<"total" | "clean" | "inactive" | "moving", number>> | undefined {
   if (!status.mgrmap.available || status.pgmap.num_pgs === 0) return undefined;
   return {
     total: status.pgmap.num_pgs,
@@ -75,6 +75,7 @@ export function countPgs(
       (states) => serves(states) && states.includes("clean") && !hasAny(states, unwell),
     ),
     inactive: count(status, (states) => !serves(states)),
+    moving: count(status, (states) => hasAny(states, [...moving, ...tooFull])),
   };
 }
 

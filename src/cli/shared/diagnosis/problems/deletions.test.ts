@@ -1,0 +1,24 @@
+import { expect, test } from "@jest/globals";
+import { commandsOf, namespace, statusScene } from "../../../../../test/support/status-scene.ts";
+import { keyOf } from "../../../../../test/support/store-objects.ts";
+import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
+
+test("a deletion that has stopped the daemons is an outage, with the way back", async () => {
+  const { kube, after } = await statusScene();
+
+  await kube.delete(CephCluster, keyOf(namespace), { propagationPolicy: "Foreground" });
+  const status = await after(120, 40);
+
+  expect(status.problems).toMatchObject([
+    { severity: "outage", code: "StoppedByDeletion", claims: ["shop/db", "shop/files"] },
+  ]);
+  expect(commandsOf(status)[0]).toMatch(/ restore-deleted cephclusters rook-ceph$/);
+});
+
+test("a deletion that leaves the daemons running is no outage", async () => {
+  const { kube, after } = await statusScene();
+
+  await kube.delete(CephCluster, keyOf(namespace));
+
+  expect((await after(40)).state).toBe("fault");
+});

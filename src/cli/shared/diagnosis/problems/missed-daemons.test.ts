@@ -1,0 +1,46 @@
+import { expect, test } from "@jest/globals";
+import { remediesOf, statusScene } from "../../../../../test/support/status-scene.ts";
+import { type FsMap, fsDump } from "../../../../ceph/commands/fs.ts";
+
+/** The status while Ceph calls the MDSs in these states laggy, and raises no health check. */
+async function withLaggy(states: readonly string[]) {
+  const { world, look } = await statusScene();
+  world.ceph.surround(async ({ prefix }, run) => {
+    if (prefix !== "fs dump") return run();
+    const map = structuredClone(await run()) as FsMap;
+    for (const mds of map.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info)))
+      if (states.includes(mds.state)) Object.assign(mds, { laggy_since: "2025-01-01T00:00:00Z" });
+    return map;
+  });
+  return look();
+}
+
+test("a file system whose MDSs are all laggy is an outage, although their Pods are ready", async () => {
+  expect(await withLaggy(["up:active", "up:standby-replay"])).toMatchObject({
+    state: "outage",
+    problems: [{ code: "MDSsLaggy", claims: ["shop/files"] }],
+  });
+});
+
+test.each(["up:active", "up:standby-replay"])(
+  "a laggy MDS in %s is no outage while the other MDS answers",
+  async (state) => {
+    expect((await withLaggy([state])).state).toBe("healthy");
+  },
+);
+
+test.each([
+  ["up:active", /restart the Pods that keep many files open/],
+  ["up:standby-replay", /^this MDS .* has no clients.*\nkubectl -n rook-ceph delete pod \S+myfs/],
+])("the remedy for the large cache of an MDS in %s fits its clients", async (state, remedy) => {
+  const { world, look } = await statusScene();
+  const { filesystems } = await fsDump(world.ceph.admin());
+  const mds = Object.values(filesystems[0]?.mdsmap.info ?? {}).find((each) => each.state === state);
+  world.ceph.setHealth("MDS_CACHE_OVERSIZED", {
+    severity: "HEALTH_WARN",
+    message: "1 MDSs report oversized cache",
+    detail: [`mds.${mds?.name}(mds.0): MDS cache is too large (8GB/4GB)`],
+  });
+
+  expect(remediesOf(await look())).toMatch(remedy);
+});

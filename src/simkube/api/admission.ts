@@ -2,7 +2,7 @@ import type { LimitRange, Pod, ResourceQuota } from "../../kube/kinds.ts";
 import type { ObjectKey } from "../../kube/object.ts";
 import { familyOf, type IpFamily } from "../../kube/objects/ip-family.ts";
 import { limitViolation, withDefaultResources } from "./limit-ranges.ts";
-import { quotaViolation } from "./quotas.ts";
+import { quotaViolation, replicaSetViolation } from "./quotas.ts";
 import { forbiddenAs, refusedAs } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
 import { causesOf } from "./rules/rules.ts";
@@ -46,6 +46,7 @@ export function admit(
   refuse(resource, draft, causesOf(resource, draft, before));
   if (resource.kind === "Service" && before === undefined)
     return withClusterIp(resource, draft, context);
+  if (resource.kind === "ReplicaSet" && before === undefined) admitNewSet(resource, draft, context);
   if (resource.kind === "CustomResourceDefinition") checkDefinition(resource, draft);
   return draft;
 }
@@ -239,6 +240,17 @@ function admitNewPod(
   const why = limitViolation(pod, ranges) ?? ofQuota;
   if (why !== undefined) throw forbiddenAs(resource, name, why);
   return draft;
+}
+
+function admitNewSet(
+  resource: SimResource,
+  { metadata: { namespace, name = "" } }: SimObject,
+  { objectsIn }: AdmissionContext,
+): void {
+  for (const quota of objectsIn("v1/resourcequotas", namespace) as readonly ResourceQuota[]) {
+    const why = replicaSetViolation(quota, objectsIn("apps/v1/replicasets", namespace).length);
+    if (why !== undefined) throw forbiddenAs(resource, name, why);
+  }
 }
 
 /** The built-in priority classes. */

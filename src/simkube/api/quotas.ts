@@ -1,9 +1,11 @@
-// ResourceQuotas without scopes, as far as they limit the number of Pods, their CPU and their memory.
+// ResourceQuotas without scopes, as far as they limit the number of Pods, their CPU and their
+// memory, and the number of ReplicaSets.
 
 import type { Container, Pod, ResourceQuota } from "../../kube/kinds.ts";
 import { parseQuantity } from "../../kube/objects/quantity.ts";
 
 const ofContainers = /^(?:(requests|limits)\.)?(cpu|memory)$/;
+const replicaSetCount = "count/replicasets.apps";
 const countsPods = (name: string): boolean => name === "pods" || name === "count/pods";
 
 /** The simulated limits of a quota, sorted by their names. */
@@ -46,17 +48,30 @@ function format(thousandths: number, name: string): string {
 }
 
 /**
- * The status that the quota controller writes; `pods` are those of the quota's namespace. The use of
- * a limit that is not simulated stays as a test has set it.
+ * The status that the quota controller writes; `pods` and `replicaSets` are those of the quota's
+ * namespace. The use of a limit that is not simulated stays as a test has set it.
  */
 export function quotaStatus(
   quota: ResourceQuota,
   pods: readonly Pod[],
+  replicaSets: number,
 ): NonNullable<ResourceQuota["status"]> {
   const used = limitsOf(quota).map(([name]) => [name, format(sumOf(pods, name), name)] as const);
   const hard = quota.spec?.hard ?? {};
   const former = Object.entries(quota.status?.used ?? {}).filter(([name]) => name in hard);
-  return { hard, used: Object.fromEntries([...former, ...used]) };
+  const ofSets = replicaSetCount in hard ? [[replicaSetCount, String(replicaSets)] as const] : [];
+  return { hard, used: Object.fromEntries([...former, ...used, ...ofSets]) };
+}
+
+/** Why a quota forbids a new ReplicaSet beside so many others; undefined if it allows it. */
+export function replicaSetViolation(
+  { metadata, spec }: ResourceQuota,
+  others: number,
+): string | undefined {
+  const hard = spec?.hard?.[replicaSetCount];
+  if (hard === undefined || others < (parseQuantity(hard) ?? 0)) return undefined;
+  const name = replicaSetCount;
+  return `exceeded quota: ${metadata.name}, requested: ${name}=1, used: ${name}=${others}, limited: ${name}=${hard}`;
 }
 
 /** Why a quota forbids a new Pod beside the `others`; undefined if it allows it. */

@@ -4,6 +4,7 @@ import { type ContainerParts, failContainers, startContainers } from "./containe
 import { isStaying } from "./owned.ts";
 import type { PodBehaviour, PodTiming } from "./pod-behaviour.ts";
 import { createPodLives, type Life, nodeIps, type PodLives } from "./pod-lives.ts";
+import { endByReboot } from "./pod-status.ts";
 import { warn } from "./sim-events.ts";
 import type { SimFaults } from "./sim-faults.ts";
 import type { TypedStore } from "./sim-kinds.ts";
@@ -90,12 +91,20 @@ export function createKubelet(options: KubeletOptions): Kubelet {
       const life = lives.of(pod);
       if (life === undefined || life.state.type === "ended" || !isStaying(pod))
         return this.see(pod);
-      life.restarts += 1;
-      life.last = { exitCode: 255, reason: "Unknown", message: "", at: clock.now() };
+      const hasRun = life.state.type === "running" || life.last !== undefined;
+      if (hasRun) {
+        life.restarts += 1;
+        life.last = { ...endByReboot, at: clock.now() };
+      }
       life.isMounted = false;
       // the node's address may have changed
       if (pod.spec?.hostNetwork === true) life.podIps = nodeIps(nodeOf(pod));
-      lives.move(pod, life, { type: "creating" });
+      const restarts = hasRun && pod.spec?.restartPolicy !== "Never";
+      lives.move(
+        pod,
+        life,
+        restarts ? { type: "rebooted", since: clock.now() } : { type: "creating" },
+      );
       startLater(pod);
     },
     forget(uid) {

@@ -1,7 +1,7 @@
 import type { Clock } from "../../kube/clock.ts";
 import { type Node, type Pod, Pod as PodKind } from "../../kube/kinds.ts";
 import { familyOf } from "../../kube/objects/ip-family.ts";
-import { type ContainerState, type LastEnd, podStatus } from "./pod-status.ts";
+import { type ContainerState, endByReboot, type LastEnd, podStatus } from "./pod-status.ts";
 import type { TypedStore } from "./sim-kinds.ts";
 
 /** What a kubelet knows about a Pod on its node. */
@@ -145,7 +145,8 @@ function stateOf(pod: Pod): ContainerState | undefined {
   const { running, terminated } = container?.state ?? {};
   if (running?.startedAt !== undefined && container?.ready === true)
     return { type: "running", ready: true, since: Date.parse(running.startedAt) };
-  if (terminated?.finishedAt === undefined) return undefined;
+  if (terminated?.finishedAt === undefined || terminated.reason === endByReboot.reason)
+    return undefined;
   const { reason, message = "" } = pod.status ?? {};
   return {
     type: "ended",

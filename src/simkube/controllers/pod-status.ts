@@ -5,6 +5,8 @@ import { hasSidecar, isSidecar } from "./sidecars.ts";
 /** The status of a Pod's containers, the same for all of them but a sidecar. */
 export type ContainerState =
   | { readonly type: "creating" }
+  /** The node has rebooted, and the kubelet has not started the containers again yet. */
+  | { readonly type: "rebooted"; readonly since: number }
   | { readonly type: "running"; readonly ready: boolean; readonly since: number }
   | {
       readonly type: "ended";
@@ -24,6 +26,9 @@ export interface LastEnd {
   readonly reason: string;
   readonly at: number;
 }
+
+/** What containerd says of a container that ran when its node went down. */
+export const endByReboot = { exitCode: 255, reason: "Unknown", message: "" } as const;
 
 /** What a kubelet says of a Pod that it has killed at its deadline. */
 export const deadlineExceeded = {
@@ -68,7 +73,7 @@ export function podStatus(
     ...(ended ? state.stopped : {}),
     hostIP: at.hostIps[0] ?? "",
     hostIPs: at.hostIps.map((ip) => ({ ip })),
-    ...(state.type === "creating"
+    ...(state.type === "creating" || state.type === "rebooted"
       ? {}
       : { podIP: at.podIps[0], podIPs: at.podIps.map((ip) => ({ ip })) }),
     startTime,
@@ -92,7 +97,7 @@ export function isHeldBySidecar(pod: Pod, state: ContainerState): boolean {
 
 /** A sidecar runs from the start of its Pod until the kubelet stops that. */
 function sidecarState(own: ContainerState, since: number): ContainerState {
-  if (own.type === "creating") return own;
+  if (own.type === "creating" || own.type === "rebooted") return own;
   return own.type === "ended" && own.stopped !== undefined
     ? { type: "ended", exitCode: 137, message: "", since }
     : { type: "running", ready: true, since };
@@ -103,15 +108,17 @@ function containerStatus(
   state: ContainerState,
   { restarts, last }: { readonly restarts: number; readonly last?: LastEnd | undefined },
 ): object {
+  // the end by a reboot becomes the last state, and counts as a restart, only with the next start
+  const isRebooted = state.type === "rebooted";
   return {
     name,
     image,
     imageID: "",
     ready: state.type === "running" && state.ready,
     started: state.type === "running",
-    restartCount: restarts,
+    restartCount: isRebooted ? Math.max(0, restarts - 1) : restarts,
     state: wire(state),
-    ...(last === undefined
+    ...(last === undefined || isRebooted
       ? {}
       : {
           lastState: {
@@ -152,6 +159,8 @@ function wire(state: ContainerState): object {
   switch (state.type) {
     case "creating":
       return { waiting: { reason: "ContainerCreating" } };
+    case "rebooted":
+      return wire({ type: "ended", ...endByReboot, since: state.since });
     case "running":
       return { running: { startedAt: timestamp(state.since) } };
     case "ended":

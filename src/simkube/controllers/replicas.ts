@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Deployment, Pod } from "../../kube/kinds.ts";
 import { Deployment as DeploymentKind, Pod as PodKind } from "../../kube/kinds.ts";
+import { isKubeError } from "../../kube/kube-error.ts";
 import { timestamp } from "../api/sim-object.ts";
 import type { MakePod } from "./make-pod.ts";
 import { controlledBy, isStaying } from "./owned.ts";
@@ -29,6 +30,8 @@ export function createTemplateHash(): HashTemplate {
 
 /**
  * The Deployment controller: manages one ReplicaSet for each template and scales up the newest one.
+ * Returns whether the API server refused to create a ReplicaSet; the controller reports that in a
+ * condition, and retries.
  */
 export function reconcileDeployment(
   store: TypedStore,
@@ -39,8 +42,8 @@ export function reconcileDeployment(
     readonly pods: (uid: string) => readonly Pod[];
     readonly hashOf: HashTemplate;
   },
-): void {
-  if (!isStaying(deployment)) return;
+): boolean {
+  if (!isStaying(deployment)) return false;
   const { spec } = deployment;
   const wanted = spec?.replicas ?? 1;
   const hash = owned.hashOf(spec?.template ?? {});
@@ -86,13 +89,20 @@ export function reconcileDeployment(
     current === undefined &&
     store.get(ReplicaSet, { namespace: deployment.metadata.namespace ?? "", name }) !== undefined
   )
-    return;
+    return false;
   const newest =
     current ??
-    store.create(
-      ReplicaSet,
+    createSet(
+      store,
       setOf(deployment, { name, hash, revision: revision + 1, replicas: newReplicas }),
     );
+  if ("refusal" in newest) {
+    // with Recreate, Kubernetes ends the old Pods before it tries to create the ReplicaSet
+    if (recreates) for (const set of old) scale(set, 0);
+    const message = `Failed to create new replica set "${name}": ${newest.refusal}`;
+    store.setStatus(DeploymentKind, deployment, statusWithoutSet(deployment, old, message, now));
+    return true;
+  }
   // a ReplicaSet that is reused becomes the newest revision
   if (
     current !== undefined &&
@@ -113,6 +123,38 @@ export function reconcileDeployment(
   for (const set of spent.slice(0, Math.max(0, spent.length - (spec?.revisionHistoryLimit ?? 10))))
     store.remove(ReplicaSet, set);
   store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
+  return false;
+}
+
+function createSet(store: TypedStore, set: ReplicaSet): ReplicaSet | { readonly refusal: string } {
+  try {
+    return store.create(ReplicaSet, set);
+  } catch (error) {
+    if (isKubeError(error, "forbidden")) return { refusal: error.message };
+    throw error;
+  }
+}
+
+/** The status of a Deployment whose new ReplicaSet the API server has refused with this message. */
+function statusWithoutSet(
+  deployment: Deployment,
+  old: readonly ReplicaSet[],
+  message: string,
+  now: number,
+): NonNullable<Deployment["status"]> {
+  const {
+    updatedReplicas: _ofOldSet,
+    conditions = [],
+    ...counts
+  } = statusOf(deployment, deployment.spec?.replicas ?? 1, old, now);
+  const reason = "ReplicaSetCreateError";
+  const before = deployment.status?.conditions?.find((each) => each.reason === reason);
+  const lastTransitionTime = before?.lastTransitionTime ?? timestamp(now);
+  const failure = { type: "Progressing", status: "False", reason, message, lastTransitionTime };
+  return {
+    ...counts,
+    conditions: conditions.map((each) => (each.type === failure.type ? failure : each)),
+  };
 }
 
 /** How many Pods a Deployment may have beyond its replicas, and how many must be available. */

@@ -6,6 +6,7 @@ import {
   Node,
   Pod,
   PodDisruptionBudget,
+  ResourceQuota,
 } from "../../kube/kinds.ts";
 import { createKubeStore, type KubeStore } from "../api/store.ts";
 import { createVirtualClock, type VirtualClock } from "../virtual-clock.ts";
@@ -235,6 +236,57 @@ describe("the simulated controllers", () => {
       ).toBe(message);
     },
   );
+
+  test("after a reboot, a container is terminated with code 255 until it starts again", async () => {
+    world.create(DeploymentKind, deployment());
+    await clock.advance(5000);
+    const serves = plan;
+    plan = { type: "stuck", warning: { reason: "NetworkNotReady", message: "no CNI yet" } };
+    for (const power of ["off", "on"]) {
+      const [node] = world.list(Node);
+      if (node !== undefined)
+        world.change(Node, node, (n) => ({
+          ...n,
+          metadata: { ...n.metadata, annotations: { [powerAnnotation]: power } },
+        }));
+      await clock.advance(60_000);
+    }
+    const end = { terminated: { exitCode: 255, reason: "Unknown" } };
+    expect(pods()[0]?.status).toMatchObject({
+      phase: "Running",
+      containerStatuses: [{ state: end, restartCount: 0 }],
+    });
+
+    plan = serves;
+    await clock.advance(15_000);
+    expect(pods()[0]?.status?.containerStatuses).toMatchObject([
+      { ready: true, lastState: end, restartCount: 1 },
+    ]);
+  });
+
+  test("with Recreate, a quota on ReplicaSets leaves a changed Deployment without a Pod", async () => {
+    const web = world.create(DeploymentKind, deployment());
+    const quota = world.create(ResourceQuota, {
+      apiVersion: "v1",
+      kind: "ResourceQuota",
+      metadata: { namespace: "ns", name: "team" },
+      spec: { hard: { "count/replicasets.apps": "1" } },
+    });
+    await clock.advance(5000);
+    expect(world.list(ResourceQuota)[0]?.status?.used).toEqual({ "count/replicasets.apps": "1" });
+
+    const { spec } = deployment({ priorityClassName: "system-node-critical" });
+    world.change(DeploymentKind, web, (now) => ({ ...now, ...(spec && { spec }) }));
+    await clock.advance(5000);
+    expect(states()).toEqual([]);
+    expect(world.list(DeploymentKind)[0]?.status?.conditions).toContainEqual(
+      expect.objectContaining({ status: "False", reason: "ReplicaSetCreateError" }),
+    );
+
+    world.remove(ResourceQuota, quota);
+    await clock.advance(20_000);
+    expect(states()).toEqual(["Running node1"]);
+  });
 
   test("a node without power is marked lost after 40 s; its Pods are evicted after 5 minutes, and end when the node is deleted", async () => {
     world.create(DeploymentKind, deployment());

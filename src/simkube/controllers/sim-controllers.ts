@@ -26,7 +26,7 @@ import { defaultTiming, type PodBehaviour, type PodTiming } from "./pod-behaviou
 import { createPodDesk, type PodDesk } from "./pod-desk.ts";
 import { createPodIndex, type PodIndex } from "./pod-index.ts";
 import { createSimFaults, type SimFaults } from "./sim-faults.ts";
-import { type ReplicaSet, type TypedStore, typedStore } from "./sim-kinds.ts";
+import { ReplicaSet, type TypedStore, typedStore } from "./sim-kinds.ts";
 import { createWorkloads, type Workloads } from "./workloads.ts";
 
 export interface SimControllersOptions {
@@ -42,8 +42,9 @@ export interface SimControllersOptions {
  * The controllers and kubelets of a simulated cluster, driven by changes of the store and by the
  * clock: Deployments with their ReplicaSets, StatefulSets, Jobs, scheduling, the lifecycle of Pods
  * and nodes, disruption budgets, Namespaces, and garbage collection. ResourceQuotas without scopes
- * limit the number of Pods, their CPU and their memory. Not simulated: other quotas, completions and
- * parallelism of Jobs, the room on nodes, preemption, probes, init containers, endpoints and
+ * limit the number of Pods, their CPU and their memory, and the number of ReplicaSets. Not
+ * simulated: other quotas, completions and parallelism of Jobs, the room on nodes, preemption,
+ * probes, init containers, endpoints and
  * networks, storage classes, DaemonSets, CronJobs, autoscaling, service accounts except the
  * `default` of each namespace, tokens, and the speed of real controllers. StatefulSets ignore
  * `podManagementPolicy`, `minReadySeconds`, `maxUnavailable`, `ordinals` and `whenScaled`, and a
@@ -162,6 +163,7 @@ function react(parts: Parts, resource: SimResource, { type, object, before }: Ch
       sets.keep(controllerOf(object), object as unknown as ReplicaSet, isThere);
       if (isThere) workloads.markSet(object as unknown as ReplicaSet);
       else markGarbage();
+      if (type !== "modified") markQuotas(parts, object.metadata.namespace ?? "");
       return workloads.markOwner(object);
     case "Deployment":
       return isThere ? workloads.markDeployment(object) : markGarbage();
@@ -238,7 +240,9 @@ function markBudgets({ store, agenda }: Parts, namespace: string): void {
 
 function markQuotas({ store, agenda }: Parts, namespace: string): void {
   agenda.mark(`quotas ${namespace}`, () => {
-    for (const quota of store.list(ResourceQuota, namespace))
-      store.setStatus(ResourceQuota, quota, quotaStatus(quota, store.list(Pod, namespace)));
+    for (const quota of store.list(ResourceQuota, namespace)) {
+      const sets = store.list(ReplicaSet, namespace).length;
+      store.setStatus(ResourceQuota, quota, quotaStatus(quota, store.list(Pod, namespace), sets));
+    }
   });
 }

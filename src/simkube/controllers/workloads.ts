@@ -45,9 +45,12 @@ export function createWorkloads(options: {
   const forStatefulSets = { ...makeFor("statefulset-controller"), hashOf };
 
   const markDeployment = (deployment: Deployment): void =>
-    agenda.markObject(Deployment, deployment, (now) =>
-      reconcileDeployment(store, now, clock.now(), { sets: setsOf, pods: podsOf, hashOf }),
-    );
+    agenda.markObject(Deployment, deployment, (now) => {
+      const owned = { sets: setsOf, pods: podsOf, hashOf };
+      again(deployment, reconcileDeployment(store, now, clock.now(), owned), [5, 1_000_000], () =>
+        markDeployment(deployment),
+      );
+    });
   const markSet = (set: ReplicaSet): void =>
     agenda.markObject(ReplicaSet, set, (now) => {
       again(set, reconcileReplicaSet(store, now, clock.now(), forSets), [5, 1_000_000], () =>

@@ -133,8 +133,11 @@ export function decideMons(seen: ObservedMons): MonDecision {
  * mons of its last monmap, which may date from before any newer mon joined.
  */
 function mayBeLastKnown({ mons }: ObservedMons, id: string): boolean {
-  const serving = idsOf(ownOf(mons).filter((mon) => mon.isInQuorum));
-  return serving.includes(id) && serving.every((other) => daemonIndex(other) >= daemonIndex(id));
+  const serving = ownOf(mons).filter((mon) => mon.isInQuorum);
+  const others = serving.filter((mon) => mon.id !== id);
+  const isKnown = (other: MonView) =>
+    daemonIndex(other.id) < daemonIndex(id) || other.isKnownToClients === true;
+  return idsOf(serving).includes(id) && !others.some(isKnown);
 }
 
 function decideWithinRoom(seen: ObservedMons): MonDecision {
@@ -317,6 +320,10 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   if (mon.node === "gone") return now;
   // a successor would lack the same image
   if (isHeldDown(mon) || mon.lacksImage === true) return undefined;
+  // a refused Pod says nothing about the mon's store, and a successor's Pod would be refused too
+  const isOnlyRefused =
+    mon.isPodRefused === true && mon.node !== "notReady" && mon.isRequested !== true;
+  if (isOnlyRefused) return undefined;
   const { timeoutMs, drainDelayMs } = failover;
   // a mon that comes back from maintenance gets as long to join as any other
   const mayStartSince =

@@ -13,6 +13,7 @@ import {
   setCount,
   startWith,
 } from "../../../../test/support/mon-world.ts";
+import { refuseNewPods } from "../../../../test/support/namespace-limits.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../../kube/kinds.ts";
@@ -337,4 +338,18 @@ test("the message about a mon that runs out of quorum is the same in each fracti
   expect([...messages]).toEqual([
     "mon b on node2 is running but not in quorum; mon b will be replaced within 10 min unless it comes back",
   ]);
+});
+
+test("a mon whose Pod is refused stays in the monmap, and gets no successor", async () => {
+  const world = await startWith(3, { network: { provider: "host" } });
+  refuseNewPods(() => world.sim.store, "isDown");
+  const [pod] = await world.kube.list(Pod, { labels: { mon: "b" } });
+  await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+
+  await live(world, 900);
+
+  expect((await monsOf(world)).monmap).toBe("abc");
+  const { message } = await sayOf(world);
+  expect(message).toMatch(/mon b on node2 has no Pod.*repair that webhook/);
+  expect(message).not.toContain("will be replaced");
 });

@@ -12,7 +12,14 @@ import {
 import { appOf } from "../../../daemons/labels.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../../daemons/mon-request.ts";
 import { mayStartSince } from "../../../daemons/pod/may-start-since.ts";
-import { boundTo, hasEnded, isReady, readySince, runningSince } from "../../../daemons/pod/pods.ts";
+import {
+  boundTo,
+  creationFailure,
+  hasEnded,
+  isReady,
+  readySince,
+  runningSince,
+} from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { ConfigMap, Deployment, Node, Pod, Service, Stored } from "../../../kube/index.ts";
@@ -136,8 +143,12 @@ export interface MonView extends MonLocation {
    * another node can.
    */
   readonly lacksImage?: boolean;
+  /** Only for a mon that is not in quorum: the API server refuses to create its Pod. */
+  readonly isPodRefused?: true;
   /** Only for a mon in quorum: when its container started. */
   readonly runsSince?: number | undefined;
+  /** Only for a mon in quorum: it has run in the monmap for so long that every client knows it. */
+  readonly isKnownToClients?: true;
 }
 
 /**
@@ -276,8 +287,9 @@ export function monViews(input: {
           ? {}
           : { out: outOf(pods, deployment, quorum === undefined ? now : now - quorum.ageMs, now) }),
         ...(isInQuorum
-          ? { runsSince: pods.map(runningSince).find(Boolean) }
+          ? tenureOf(pods, quorum, now)
           : obstaclesOf(pods, node, location, objects.pods)),
+        ...(!isInQuorum && isPodRefused(deployment) ? { isPodRefused: true } : {}),
       };
     });
 }
@@ -347,6 +359,27 @@ export function podOfMon(pods: readonly Pod[], id: string): Pod | undefined {
         Date.parse(String(a.metadata.creationTimestamp)),
     )[0];
 }
+
+/** Milliseconds in which a client makes about ten attempts to connect, and so gets a new monmap. */
+const knownAfterMs = 300_000;
+
+/**
+ * For how long a mon in quorum has been there. A mon can run for long before it joins, so the age of
+ * the monmap counts too. Ceph is asked for the monmap before each change of the mons.
+ */
+function tenureOf(
+  pods: readonly Pod[],
+  { ageMs, electedAfterMapMs }: MonQuorum,
+  now: number,
+): Pick<MonView, "runsSince" | "isKnownToClients"> {
+  const runsSince = pods.map(runningSince).find(Boolean);
+  const hasRunLong = now - (runsSince ?? now) >= knownAfterMs;
+  const isMapNew = electedAfterMapMs !== undefined && ageMs + electedAfterMapMs < knownAfterMs;
+  return hasRunLong && !isMapNew ? { runsSince, isKnownToClients: true } : { runsSince };
+}
+
+const isPodRefused = (deployment: Deployment | undefined): boolean =>
+  deployment !== undefined && creationFailure(deployment) !== undefined;
 
 /** What keeps a mon from starting without a fault of its own. */
 function obstaclesOf(

@@ -155,6 +155,36 @@ test.each([
   );
 });
 
+test("the oldest mon leaves once the others have served for long, although it causes an election every 30 s", async () => {
+  const world = await startWith(4);
+  await ask(world, "a");
+
+  for (let second = 0; second < 480; second += 10) {
+    const state = world.ceph.state();
+    if (second % 30 === 0 && state?.quorum.includes("a")) state.quorumSince = world.clock.now();
+    await world.reconcile(request);
+    await world.clock.advance(10_000);
+  }
+
+  expect((await monsOf(world)).monmap).toBe("bcd");
+});
+
+test("the only mon stays next to a successor that has run for long, but has just joined", async () => {
+  const world = await startWith(3, { mon: { count: 1 } });
+  await ask(world, "a");
+  for (let pass = 0; pass < 20 && (await monsOf(world)).quorum !== "ab"; pass += 1) {
+    await world.reconcile(request);
+    await world.clock.advance(2500);
+  }
+  await world.clock.advance(600_000);
+  const joinedAt = world.clock.now();
+  Object.assign(world.ceph.state() ?? {}, { monsChangedAt: joinedAt, quorumSince: joinedAt });
+
+  for (let pass = 0; pass < 3; pass += 1) await world.reconcile(request);
+
+  expect((await monsOf(world)).monmap).toBe("ab");
+});
+
 describe("on the host network without a free node", () => {
   test("mons follow a new mon-ip only on request, and one at a time", async () => {
     const world = await startWith(3, onHost);

@@ -1,6 +1,9 @@
 import { remedyForRefusal } from "./remedy-for.ts";
 import type { Trouble } from "./trouble.ts";
 
+const introduction =
+  /^(Error creating: |Failed to create new replica set "[^"]*": )?((pods|replicasets\.apps) "[^"]*" is forbidden: )?/;
+
 /**
  * The trouble of an object that has no Pod because the API server refuses to create one with this
  * message.
@@ -11,7 +14,7 @@ export function creationTrouble(message: string, since: number | undefined): Tro
     what: "has no Pod",
     since,
     // the name of the refused Pod differs with every attempt
-    detail: message.replace(/^(Error creating: )?(pods "[^"]*" is forbidden: )?/, ""),
+    detail: message.replace(introduction, ""),
     help: remedyForRefusal(message) ?? "fix this error; Kubernetes retries automatically",
   };
 }

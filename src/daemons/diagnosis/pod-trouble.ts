@@ -1,4 +1,5 @@
 import { type Node, namespaceOf, type Pod, type Stored } from "../../kube/index.ts";
+import { isEndByReboot } from "../pod/is-end-by-reboot.ts";
 import { isReady, readySince, timeOf } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
 import { type Advice, advise, command, type Help, sayHelp } from "./advice.ts";
@@ -164,7 +165,10 @@ function containerTrouble(
           : imageDetail(why.message, image),
       help: "correct the image, or give the node access to its registry; Kubernetes retries at least every 5 minutes",
     };
-  const endsNow = ended !== undefined && !container.ready && endsAgain(container, now);
+  // after a reboot, the kubelet starts the container again, unless its Pod has ended for good
+  const awaitsRestart = isEndByReboot(ended) && pod.status?.phase !== "Failed";
+  const endsNow =
+    ended !== undefined && !awaitsRestart && !container.ready && endsAgain(container, now);
   if (endsNow && ended.reason === "OOMKilled")
     return { what: "was OOMKilled", since, ...lackOfMemory(pod, container.name, fields) };
   const isStopped =
@@ -195,6 +199,7 @@ function containerTrouble(
     }));
   }
   if (why?.reason === undefined || onItsWay.has(why.reason)) return undefined;
+  if (awaitsRestart && why.reason === "CrashLoopBackOff") return undefined;
   return {
     what: "cannot start",
     since,

@@ -9,6 +9,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { belongingTo } from "../lookups.ts";
+import { isEndByReboot } from "../pod/is-end-by-reboot.ts";
 import { isReady } from "../pod/pods.ts";
 import { withoutSecrets } from "./secret-shapes.ts";
 
@@ -144,8 +145,7 @@ function isSilent(pod: Stored<Pod>, now: number): boolean {
   const statuses = pod.status?.containerStatuses ?? [];
   const says = statuses.some(
     ({ state, lastState }) =>
-      state?.terminated !== undefined ||
-      lastState?.terminated !== undefined ||
+      hasEndedByItself(state?.terminated ?? lastState?.terminated) ||
       !["ContainerCreating", "PodInitializing", undefined].includes(state?.waiting?.reason),
   );
   if (says) return false;
@@ -157,6 +157,9 @@ function isSilent(pod: Stored<Pod>, now: number): boolean {
   const since = timeOf(conditionAt(runs ? "Ready" : "PodScheduled")?.lastTransitionTime);
   return now - since > (runs ? patience.unreadyMs : patience.podMs);
 }
+
+const hasEndedByItself = (end: Parameters<typeof isEndByReboot>[0]): boolean =>
+  end !== undefined && !isEndByReboot(end);
 
 function hasNoPod(job: Stored<Job>, pods: readonly Stored<Pod>[]): boolean {
   if (

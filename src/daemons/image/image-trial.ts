@@ -13,6 +13,7 @@ import { lacksImage } from "../diagnosis/pod-trouble.ts";
 import { appOf } from "../labels.ts";
 import { belongingTo, named, withHostname } from "../lookups.ts";
 import { apps } from "../names.ts";
+import { isEndByReboot } from "../pod/is-end-by-reboot.ts";
 import { jobContainerState } from "../pod/job-container.ts";
 import { boundTo, presentPods } from "../pod/pods.ts";
 import { requestedImageOf } from "./requested-image.ts";
@@ -64,8 +65,8 @@ export const hasFailedItself = (job: Stored<Job>, pods: readonly Stored<Pod>[]):
   jobEnd(job, "Failed") !== undefined && !wasInterrupted(job, pods);
 
 /**
- * Whether a Job has failed only because its Pod was deleted, as by a drain. That says nothing about
- * its image.
+ * Whether a Job has failed only because its Pod was deleted, as by a drain, or its node has
+ * rebooted. That says nothing about its image.
  */
 export function wasInterrupted(job: Stored<Job>, pods: readonly Stored<Pod>[]): boolean {
   return jobEnd(job, "Failed") !== undefined && belongingTo(pods, job).every(isTakenAway);
@@ -76,6 +77,7 @@ const exitCodesOfStop: ReadonlySet<number> = new Set([137, 143, 0]);
 
 function isTakenAway(pod: Pod): boolean {
   const end = jobContainerState(pod)?.terminated;
+  if (isEndByReboot(end)) return true;
   const hasFailedBefore = end !== undefined && !exitCodesOfStop.has(end.exitCode);
   return pod.metadata.deletionTimestamp !== undefined && !hasFailedBefore;
 }

@@ -123,11 +123,14 @@ export function presentPods<T extends Pod>(
  * The answer with which the API server refuses to create a Deployment's Pod, and since when;
  * undefined if it does not.
  */
-export function creationFailure({
-  status,
-}: Deployment): { readonly message: string; readonly since: number | undefined } | undefined {
-  const failure = status?.conditions?.find(
-    (c) => c.type === "ReplicaFailure" && c.status === "True",
+export function creationFailure(
+  deployment: Deployment,
+): { readonly message: string; readonly since: number | undefined } | undefined {
+  const failure = deployment.status?.conditions?.find(
+    ({ type, status, reason }) =>
+      (type === "ReplicaFailure" && status === "True") ||
+      // without its ReplicaSet, a Deployment gets no Pod either
+      (type === "Progressing" && reason === "ReplicaSetCreateError"),
   );
   return failure && { message: failure.message ?? "", since: timeOf(failure.lastTransitionTime) };
 }

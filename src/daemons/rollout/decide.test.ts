@@ -167,3 +167,9 @@ test("a cure reaches a crashing OSD that is out, although another one waits for 
 
   expect({ cure, awaited }).toEqual({ cure: ["out"], awaited: ["away"] });
 });
+
+test("a halted daemon whose image cannot cure it is not changed at once", () => {
+  const { cure } = decideRollout([{ ...halted, daemon: "a", isIncurable: true }]);
+
+  expect(cure).toEqual([]);
+});

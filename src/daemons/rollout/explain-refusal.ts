@@ -3,6 +3,7 @@ import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
+import { replicaSetCount } from "./fit-quotas.ts";
 import type { PodRefusal } from "./pod-refusal.ts";
 
 /** The trouble of a Deployment that keeps its template, because its new Pod would be refused. */
@@ -13,11 +14,15 @@ export function refusedPodTrouble(refusal: PodRefusal, fields: SettingFields): T
       return { what: "waits until others have their new Pods", since: undefined, help: "" };
     case "quota": {
       const { quota, resource, used, hard } = refusal.limit;
+      const useLess =
+        resource === replicaSetCount
+          ? "delete ReplicaSets that have no Pods"
+          : `lower ${fields.resources}`;
       return {
         what,
         since: undefined,
         detail: `ResourceQuota ${quota} has too little ${resource} left (${used} of ${hard} used)`,
-        help: `raise that quota, or lower ${fields.resources}`,
+        help: `raise that quota, or ${useLess}`,
       };
     }
     case "answer": {

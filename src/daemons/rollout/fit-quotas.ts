@@ -10,7 +10,12 @@ export interface Replacement {
   readonly nextUse: (resource: string) => number;
   /** The limits that its dry run has exceeded, while the present Pods still counted. */
   readonly exceeded: readonly QuotaLimit[];
+  /** Whether its next Pods need room for a further ReplicaSet. */
+  readonly needsReplicaSet: boolean;
 }
+
+/** The resource by which a quota limits the number of ReplicaSets. */
+export const replicaSetCount = "count/replicasets.apps";
 
 /** A limit that a daemon's next Pod would exceed. */
 export interface Shortage {
@@ -58,7 +63,7 @@ interface Demand {
 
 /** Kubernetes checks only the limits of which a new Pod uses something. */
 function demandsOf(
-  { present, next, nextUse, exceeded }: Replacement,
+  { present, next, nextUse, exceeded, needsReplicaSet }: Replacement,
   quotas: readonly Stored<ResourceQuota>[],
 ): Demand[] {
   const covering = quotas.filter((quota) => isInScope(quota, next));
@@ -75,6 +80,8 @@ function demandsOf(
     ...unlisted.map((limit) => ({ limit, pods: present })),
   ];
   return charged.flatMap(({ limit, pods }) => {
+    // Kubernetes deletes old ReplicaSets only after the roll-out, so none is freed
+    if (limit.resource === replicaSetCount) return needsReplicaSet ? [{ limit, increase: 1 }] : [];
     const needed = nextUse(limit.resource) * present.length;
     const freed = pods.reduce((sum, pod) => sum + quotaUse(pod, limit.resource), 0);
     return needed === 0 ? [] : [{ limit, increase: needed - freed }];

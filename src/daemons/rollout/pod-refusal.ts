@@ -20,7 +20,7 @@ import {
 import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
 import { applier } from "../names.ts";
-import { creationFailure, presentPods } from "../pod/pods.ts";
+import { creationFailure, isReady, presentPods } from "../pod/pods.ts";
 import { amountOf, exceededLimits, quotaUse } from "../pod/quota-use.ts";
 import { type Replacement, type Shortage, shortagesOf } from "./fit-quotas.ts";
 import type { RolloutWorld } from "./world.ts";
@@ -76,11 +76,8 @@ export async function podRefusals(
   const replacements = tried
     .filter(({ answer }) => answer.refusal === undefined)
     .map(({ change, answer }) => replacementOf(change, answer));
-  // a dry run that passes has checked all quotas, but only for that one Pod
-  const arePodsChecked =
-    replacements.flatMap(({ present }) => present).length <= 1 &&
-    tried.every(({ answer }) => answer.pod !== undefined || answer.refusal !== undefined);
-  const short = arePodsChecked ? [] : await quotaRefusals(seen, clients, replacements);
+  // a dry run checks the quotas only for that one Pod, and not for its ReplicaSet
+  const short = replacements.length === 0 ? [] : await quotaRefusals(seen, clients, replacements);
   return new Map([...refused, ...short]);
 }
 
@@ -201,7 +198,17 @@ function replacementOf(
     return quotaUse(template, resource) + Math.max(0, added);
   };
   const specs = present.map(({ spec }) => spec);
-  return { daemon, present: specs, next: pod?.spec ?? template, nextUse, exceeded };
+  // a revert reuses its former ReplicaSet, which the operator cannot see. So only a daemon that has
+  // a ready Pod to lose is charged
+  const needsReplicaSet = present.some(isReady);
+  return {
+    daemon,
+    present: specs,
+    next: pod?.spec ?? template,
+    nextUse,
+    exceeded,
+    needsReplicaSet,
+  };
 }
 
 async function quotaRefusals(

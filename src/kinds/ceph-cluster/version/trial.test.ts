@@ -368,6 +368,31 @@ describe("the image of a patch release", () => {
     expect(await trialJobs(world)).toEqual([]);
   });
 
+  test("does not reach daemons that only have yet to start again after a reboot", async () => {
+    const world = await start();
+    await detect(world);
+    const warning = { reason: "NetworkNotReady", message: "the CNI is not initialized" };
+    world.sim.faults.onStart(({ metadata, spec }) => {
+      if (spec?.containers[0]?.name === "cmd-reporter") return { type: "hang" };
+      return metadata.labels?.["mon"] === "a" ? { type: "stuck", warning } : undefined;
+    });
+    const setPower = (to: string) =>
+      world.kube.mergePatch(
+        Node,
+        { name: "node1" },
+        { metadata: { annotations: { [powerAnnotation]: to } } },
+      );
+    await setPower("off");
+    await world.clock.advance(60_000);
+    await setPower("on");
+
+    await change(world, {}, 3);
+
+    expect(await monImages(world)).toEqual([old]);
+    expect(await said(world)).toMatch(/mon a on node1 .*cannot start.*the CNI is not initialized/);
+    expect(messages(world)).not.toContain("exit code 255");
+  });
+
   test("does not reach an OSD that is out, while its node cannot pull it", async () => {
     const world = await startNine();
     cannotPull(world, ["node9"]);

@@ -3,6 +3,8 @@ import { inFile } from "../in-file.mjs";
 const engine = "src/daemons/rollout";
 const osds = "src/kinds/ceph-cluster/osd/rollout";
 const version = "src/kinds/ceph-cluster/version";
+const mons = "src/kinds/ceph-cluster/mon";
+const removal = "src/kinds/ceph-cluster/osd/remove-dead";
 const months = "test/crash/properties/months.test.ts";
 
 /** The guards that keep a daemon running unless Kubernetes can start it again. */
@@ -11,8 +13,8 @@ export const mutants = [
     [
       "release-beside-a-failed-node",
       "is switched off",
-      'jobEnd(job, "Failed") === undefined',
-      "true",
+      "job !== undefined && hasFailedItself(job, world.pods)",
+      "false",
     ],
     [
       "release-beside-a-node-that-is-down",
@@ -31,9 +33,9 @@ export const mutants = [
     ["release-despite-a-failed-trial", "reaches no mon while", "job.status?.succeeded &&", ""],
     [
       "release-tried-with-another-image",
-      "is tried again",
-      "requestedImageOf(job) === image",
-      "true",
+      "is tried again where",
+      "succeeded && requestedImageOf(job) === image",
+      "succeeded",
     ],
   ]),
   ...inFile(`${engine}/roll-out.ts`, months, [
@@ -43,7 +45,67 @@ export const mutants = [
     ["untried-image-while-away", "only lacks its node", "incurable.has(state.daemon)", "false"],
   ]),
   ...inFile(`${engine}/incurable.ts`, `${version}/trial.test.ts`, [
-    ["cure-awaits-the-trial", "beside another change", " && lacksOnlyImage(each)", ""],
+    [
+      "cure-awaits-the-trial",
+      "although its node has not",
+      " || !(node.isFailing || lacksNode)",
+      "",
+    ],
+    ["cure-with-a-failing-image", "no part of a cure", "node.isFailing || lacksNode", "lacksNode"],
+    [
+      "cure-withholds-other-changes",
+      "no part of a cure",
+      'withPresentImage.lacks === "template"',
+      "false",
+    ],
+  ]),
+  ...inFile(`${engine}/decide.ts`, `${version}/trial.test.ts`, [
+    [
+      "failing-image-for-an-osd-that-is-out",
+      "that is out, while",
+      "holds: keepsImage,",
+      "holds: () => false,",
+    ],
+  ]),
+  ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
+    ["failing-image-for-a-halted-osd", "whose image cannot", "state.isIncurable !== true &&", ""],
+  ]),
+  ...inFile(`${version}/trial.ts`, `${version}/trial.test.ts`, [
+    [
+      "trial-forgets-its-failure",
+      "fails to run it",
+      "first === undefined || !hasFailedItself(first, world.pods)",
+      "true",
+    ],
+    [
+      "trial-below-a-limit-range",
+      "refuses small ones",
+      "if (refusal === undefined) return true;",
+      "return true;",
+    ],
+  ]),
+  ...inFile(`${version}/jobs.ts`, `${version}/trial.test.ts`, [
+    ["trial-fails-by-a-drain", "drain evicts", " || wasInterrupted(job, world.pods)", ""],
+  ]),
+  ...inFile(`${version}/step.ts`, `${version}/trial.test.ts`, [
+    ["version-job-of-a-mistyped-image", "leaves no Job behind", "if (isAbandoned)", "if (false)"],
+  ]),
+  ...inFile("src/daemons/diagnosis/pod-trouble.ts", `${version}/trial.test.ts`, [
+    ["reboot-counts-as-a-crash", "after a reboot", "&& !awaitsRestart", ""],
+  ]),
+  ...inFile(`${engine}/pod-refusal.ts`, `${osds}/limits.test.ts`, [
+    ["restart-without-a-replica-set", "only so many", "present.some(isReady)", "false"],
+    ["revert-needs-a-replica-set", "needs no further one", "present.some(isReady)", "true"],
+  ]),
+  ...inFile(`${mons}/decide.ts`, `${mons}/lost-mon.test.ts`, [
+    ["mon-lost-by-a-refused-pod", "Pod is refused", "if (isOnlyRefused)", "if (false)"],
+  ]),
+  ...inFile(`${mons}/observe.ts`, `${mons}/on-request.test.ts`, [
+    ["mon-known-before-it-joins", "has just joined", "hasRunLong && !isMapNew", "hasRunLong"],
+  ]),
+  ...inFile(`${removal}.ts`, `${removal}.test.ts`, [
+    ["purge-for-a-webhooks-crash", "on a disk that waits", "ownInitContainers.has(name)", "true"],
+    ["purge-behind-a-webhooks-container", "on a PVC that waits", "!waitsForOthers &&", ""],
   ]),
   ...inFile(`${engine}/fit-quotas.ts`, months, [
     [

@@ -3,6 +3,7 @@ import { limitRangeOf, quotaOf } from "../../../../../test/support/namespace-lim
 import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, LimitRange, Pod, ResourceQuota } from "../../../../kube/index.ts";
+import { ReplicaSet, typedStore } from "../../../../simkube/controllers/sim-kinds.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };
@@ -131,5 +132,42 @@ test("no mon is stopped whose Pod the default of a LimitRange makes invalid", as
     message: expect.stringContaining(
       "cpu limit of 500m; change LimitRange small, or set resources.mon to fit it",
     ),
+  });
+});
+
+describe("under a quota on ReplicaSets", () => {
+  const limitSets = async ({ kube, clock }: TestWorld, most: number) => {
+    const quota = quotaOf(namespace, { "count/replicasets.apps": String(most) });
+    await kube.apply(ResourceQuota, quota, { fieldManager: "admin" });
+    await clock.advance(1000);
+  };
+
+  test.each([0, 2])("with room for %i, only so many OSDs are stopped", async (room) => {
+    const world = await nineOsds();
+    await limitSets(world, typedStore(world.sim.store).list(ReplicaSet).length + room);
+
+    await change(world, requesting("3Gi"), 6);
+
+    expect(await withoutPod(world)).toEqual([]);
+    expect(await osdsWith(world, "3Gi")).toBe(room);
+    expect(JSON.stringify(await world.condition("Progressing"))).toMatch(
+      /too little count\/replicasets.apps left.*delete ReplicaSets that have no Pods/,
+    );
+  });
+
+  test("an OSD that crashes gets its revert, which needs no further one", async () => {
+    const world = await nineOsds();
+    await limitSets(world, typedStore(world.sim.store).list(ReplicaSet).length + 1);
+    world.sim.faults.onStart(({ spec }) =>
+      spec?.containers[0]?.resources?.requests?.["memory"] === "3Gi"
+        ? { type: "crash", exitCode: 1 }
+        : undefined,
+    );
+    await change(world, requesting("3Gi"), 3);
+    expect(await withoutPod(world)).toHaveLength(1);
+
+    await change(world, requesting("2Gi"), 3);
+
+    expect(await withoutPod(world)).toEqual([]);
   });
 });

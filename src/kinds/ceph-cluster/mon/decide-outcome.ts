@@ -1,6 +1,7 @@
 import { unansweredAgainMs } from "../../../ceph/or-undefined.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { newestRunning } from "../../../daemons/pod/pods.ts";
+import { sayHold, sayProgress } from "../../../daemons/rollout/explain.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { unlessStalled, withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import { heldOutcome } from "../pass/held-outcome.ts";
@@ -60,9 +61,16 @@ export function resultOfMons(findings: MonFindings): StepResult<never> {
     "StartingMons",
     rejected,
   );
-  if (outcome.state !== "done") return { outcome };
+  if (outcome.state !== "done") return { outcome, additions: untoldWait(findings, outcome) };
   const differences = explainDifferences(world.context.namespace, findings.differing);
   return { outcome, remarks: stranded === undefined ? differences : [stranded, ...differences] };
+}
+
+/** The update that waits, if the outcome is about something else, such as a lost mon. */
+function untoldWait({ rollout }: MonFindings, outcome: Outcome): string[] {
+  const isTold = "reason" in outcome && outcome.reason === "UpdatingMons";
+  if (rollout.held === undefined || rollout.progress === undefined || isTold) return [];
+  return [`Updating mons: ${sayProgress(rollout.progress)}; ${sayHold(rollout.held, sayMonHold)}`];
 }
 
 function outcomeOfDecision(findings: MonFindings): Outcome {

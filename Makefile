@@ -145,6 +145,10 @@ crash-coverage: build/crash.mjs ## records for `make crash-changed` which functi
 properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P"
 	@node --enable-source-maps build/properties.mjs $(ARGS)
 
+.PHONY: degraded
+degraded: install ## makes each ordinary change in clusters with a lasting fault; CELLS="^deadDisk" runs the cells whose titles match
+	@V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- --testMatch='**/test/degraded/all-cells.long.ts' $(if $(CELLS),-t '$(CELLS)')
+
 .PHONY: mutants
 mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS="password gate" runs some of them, SHARE=3 one in three (TURN as for crash; TURN=commit begins with those whose file or test has changed)
 	@V8_OPTIONS="$(test_heap) $(jest_compiler)" node test/crash/mutants.mjs $(ARGS) $(share_options) $(if $(filter commit,$(TURN)),--changed-first)

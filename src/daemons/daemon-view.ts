@@ -3,6 +3,7 @@ import type { DaemonType } from "./daemon-type.ts";
 import { deploymentTrouble } from "./diagnosis/daemon-trouble.ts";
 import { sayTrouble } from "./diagnosis/trouble.ts";
 import { hasEnded, isReady, isRolling, readySince, timeOfDay } from "./pod/pods.ts";
+import { type EndingPod, sayEndingPod } from "./pod/stuck-pods.ts";
 
 /** A daemon as Ceph reports it. */
 export interface InCeph {
@@ -20,6 +21,8 @@ export interface DaemonView {
   readonly pod: Stored<Pod> | undefined;
   /** For a daemon with several Pods: one that is not ready, if there is one. */
   readonly lagging?: Stored<Pod> | undefined;
+  /** An overdue Pod for which Kubernetes waits before it starts one with a new template. */
+  readonly formerPod?: EndingPod | undefined;
   /** Undefined for a type that Ceph does not list. */
   readonly inCeph: InCeph | undefined;
   /**
@@ -43,7 +46,7 @@ export function currentPod(pods: readonly Stored<Pod>[]): Stored<Pod> | undefine
  */
 export function explainAway(
   { type, fields }: DaemonType,
-  { name, isBack, found, pod: current, lagging, inCeph }: DaemonView,
+  { name, isBack, found, pod: current, lagging, formerPod, inCeph }: DaemonView,
   now: number,
 ): string | undefined {
   if (isBack) return undefined;
@@ -52,6 +55,8 @@ export function explainAway(
   const it = `${type} ${name}${pod?.spec?.nodeName === undefined ? "" : ` on ${pod.spec.nodeName}`}`;
   const trouble = deploymentTrouble(found, pod === undefined ? [] : [pod], { now, fields });
   if (trouble !== undefined) return `${it} ${sayTrouble(trouble, now)}`;
+  if (pod === undefined && formerPod !== undefined)
+    return `${it} has no Pod, because its former ${sayEndingPod(formerPod)}`;
   if (pod === undefined) return `${it} has no Pod`;
   if (isRolling(found) && isReady(pod)) return undefined;
   const state =

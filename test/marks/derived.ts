@@ -164,6 +164,13 @@ export const derived: readonly Mark[] = [
   },
   {
     place: "annotation",
+    keys: ["ceph.rook.io/released-pods"],
+    on: "the Deployment of a daemon that waited for a Pod on a node that is not Ready",
+    is: "derived",
+    says: "the Pods that the operator has released; its change makes Kubernetes start the new Pod at once",
+  },
+  {
+    place: "annotation",
     keys: [
       "csi.rook.io/RBDProvisionerSecret",
       "csi.rook.io/RBDNodeSecret",

@@ -40,6 +40,31 @@ export interface CephStatus {
     readonly modules: readonly string[];
     readonly services: Readonly<Record<string, string>>;
   };
+  /** The mgr drops a daemon from this map a minute after its last report. */
+  readonly servicemap?: {
+    readonly services?: {
+      /** By the daemon's global id. The key `summary` has a text. */
+      readonly rgw?: { readonly daemons?: Readonly<Record<string, ListedService | string>> };
+    };
+  };
+}
+
+interface ListedService {
+  /** An RGW's `id` is the name of its user without `client.rgw.`. */
+  readonly metadata?: { readonly id?: string };
+}
+
+/** Whether Ceph lists an RGW of this user, such as `client.rgw.store.a`; true if it does not say. */
+export function mayListGateway(
+  { servicemap }: Pick<CephStatus, "servicemap">,
+  user: string,
+): boolean {
+  if (servicemap?.services === undefined) return true;
+  return Object.values(servicemap.services.rgw?.daemons ?? {}).some((daemon) => {
+    if (typeof daemon === "string") return false;
+    const id = daemon.metadata?.id;
+    return id === undefined || `client.rgw.${id}` === user;
+  });
 }
 
 /**

@@ -33,8 +33,8 @@ export async function blockedRestarts(
   const { namespace } = world.context;
   const blockers = await restartBlockers(act, { namespace, pods: world.pods, daemons, states });
   return new Map([
-    ...[...blockers].flatMap(([daemon, { type, nodes }]) =>
-      type === "spec" ? [[daemon, unfitTrouble(nodes, fields)] as const] : [],
+    ...[...blockers].flatMap(([daemon, blocker]) =>
+      blocker.type === "spec" ? [[daemon, unfitTrouble(blocker.nodes, fields)] as const] : [],
     ),
     ...[...refusals].map(([daemon, why]) => [daemon, refusedPodTrouble(why, fields)] as const),
   ]);

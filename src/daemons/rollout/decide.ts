@@ -1,4 +1,5 @@
 import type { Trouble } from "../diagnosis/trouble.ts";
+import type { EndingPod } from "../pod/stuck-pods.ts";
 import type { Lack } from "./lack.ts";
 
 /** What a roll-out knows about one daemon. */
@@ -10,7 +11,7 @@ export interface DaemonState {
    * daemon.
    */
   readonly lacks: Lack;
-  /** Its newest template runs, its Pod is ready, and Ceph reports it up. */
+  /** Its newest template runs, its Pod is ready and not being deleted, and Ceph reports it up. */
   readonly isBack: boolean;
   /** Ceph reports it up. This is current, while the operator's view of its Pod may be old. */
   readonly serves: boolean;
@@ -39,6 +40,10 @@ export interface DaemonState {
   readonly lacksQuota?: boolean;
   /** Its change frees a resource that such a daemon lacks. */
   readonly freesQuota?: boolean;
+  /** It has no Pod, except for those that have ended or are overdue. */
+  readonly lacksPod?: boolean;
+  /** It runs or starts, and a change would leave it without a Pod until this one has ended. */
+  readonly formerPod?: EndingPod;
   /** It is scaled to 0: it is not starting, and a change stops nothing. */
   readonly isStopped?: boolean;
   /**
@@ -130,6 +135,11 @@ const rules: readonly Rule[] = [
   },
   { fate: "ask", because: "it runs and differs", holds: (state) => differs(state) && state.isBack },
   {
+    fate: "await",
+    because: "its Pod may come up, and a new one would wait for a former Pod",
+    holds: (state) => differs(state) && state.formerPod !== undefined,
+  },
+  {
     fate: "leave",
     because: "its Pod may serve again, and a new one could not start",
     holds: (state) => differs(state) && state.keepsPod === true && !state.serves,
@@ -143,6 +153,11 @@ const rules: readonly Rule[] = [
     fate: "cure",
     because: "Ceph does not report it up, and other daemons hold its data",
     holds: (state, { changesIdle = false }) => changesIdle && differs(state) && !state.serves,
+  },
+  {
+    fate: "cure",
+    because: "it has no Pod that would be stopped, and the change may give it one",
+    holds: (state) => differs(state) && state.lacksPod === true && state.isAwaited && !state.serves,
   },
   {
     fate: "askFirst",

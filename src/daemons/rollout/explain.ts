@@ -5,6 +5,7 @@ import { sayLabel } from "../image/daemon-images.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
 import { doNotReconcileLabel } from "../labels.ts";
 import { names } from "../names.ts";
+import { sayEndingPod } from "../pod/stuck-pods.ts";
 import type { Held } from "./hold.ts";
 import type { Progress } from "./roll-out.ts";
 
@@ -33,6 +34,8 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
         return `${sayUnfitNodes(nodes, fields)}, so it could not start again`;
       return `its node ${nodes.length === 0 ? `${hostname} is gone` : sayUnfitNodes(nodes, fields)}, so it could not start there again`;
     }
+    case "formerPod":
+      return `it could not start again, because its former ${sayEndingPod(reason.pod)}`;
     case "imageUntried":
       return `its node ${reason.hostname} has not run the new image yet`;
     case "own":

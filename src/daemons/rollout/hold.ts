@@ -1,5 +1,6 @@
 import type { FitFields, UnfitNode } from "../diagnosis/say-misfit.ts";
 import type { BehindReason } from "../image/plan-versions.ts";
+import type { EndingPod } from "../pod/stuck-pods.ts";
 
 /**
  * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a
@@ -28,6 +29,8 @@ export type HoldReason<Own> =
       readonly nodes: readonly UnfitNode[];
       readonly fields: FitFields;
     }
+  /** Kubernetes would start its new Pod only after this one has ended. */
+  | { readonly type: "formerPod"; readonly pod: EndingPod }
   /** No Job has run its new image on its node. */
   | { readonly type: "imageUntried"; readonly hostname: string }
   | { readonly type: "own"; readonly why: Own };

@@ -4,8 +4,9 @@ import { deploymentTrouble } from "../diagnosis/daemon-trouble.ts";
 import { appOf } from "../labels.ts";
 import { named } from "../lookups.ts";
 import { daemonRunsSince } from "../pod/daemon-container.ts";
-import { creationFailure, isReady, isRolling, isSettled } from "../pod/pods.ts";
+import { creationFailure, hasEnded, isReady, isRolling, isSettled } from "../pod/pods.ts";
 import { exceededLimits, quotaUse } from "../pod/quota-use.ts";
+import { podInTheWay } from "../pod/stuck-pods.ts";
 import { keepingUsersSecurity } from "../pod/users-security.ts";
 import type { DaemonState } from "./decide.ts";
 import { type Lack, lackOf } from "./lack.ts";
@@ -112,9 +113,10 @@ export function statesOf(
     };
     if (found === undefined) return { ...known, lacks: "deployment", isBack: false };
     const isScaledDown = found.spec?.replicas === 0;
-    const isBack =
-      !isScaledDown && isSettled(found, false) && known.serves && (isSteady?.(daemon) ?? true);
     const own = podsOf.get(daemon) ?? [];
+    // the Deployment's status and Ceph's maps show an eviction later than the Pod does
+    const runs = isSettled(found, false) && own.some(isReady);
+    const isBack = !isScaledDown && runs && known.serves && (isSteady?.(daemon) ?? true);
     // a Pod within its grace period may keep its successor waiting; no change fixes that
     const isReplaced = own.some(
       ({ metadata: { deletionTimestamp: end } }) => end !== undefined && Date.parse(end) > now,
@@ -130,6 +132,9 @@ export function statesOf(
     const trouble = isFine
       ? undefined
       : deploymentTrouble(found, judged, { now, fields: type.fields });
+    const hasPod = staying.some((pod) => !hasEnded(pod));
+    const hasPodToLose = hasPod && (known.serves || trouble === undefined);
+    const formerPod = hasPodToLose ? podInTheWay(found, own) : undefined;
     const useOf = ({ spec }: Deployment, resource: string) =>
       quotaUse(spec?.template.spec, resource);
     return {
@@ -141,6 +146,8 @@ export function statesOf(
       isStopped: isScaledDown,
       lacks: asGiven?.has(daemon) === true ? "nothing" : lacks,
       isBack,
+      lacksPod: !hasPod && !isReplaced && (found.status?.replicas ?? 0) === 0,
+      ...(formerPod ? { formerPod } : {}),
       ...(trouble ? { trouble } : {}),
     };
   });

@@ -3,10 +3,11 @@ import type { UnfitNode } from "../diagnosis/say-misfit.ts";
 import { asIfInService, type PodFit, podFit } from "../pod/pod-fit.ts";
 import { boundTo } from "../pod/pods.ts";
 import { hostnameOf } from "../pod/schedulable-nodes.ts";
+import type { EndingPod } from "../pod/stuck-pods.ts";
 import type { DaemonState } from "./decide.ts";
 import type { BuiltDaemon } from "./observe.ts";
 
-/** Why no node would take the Pod that a daemon gets with its pending change. */
+/** Why the Pod that a daemon gets with its pending change could not start. */
 export type RestartBlocker =
   /**
    * The Pod's own rules or requests exclude every node: a user has to change the spec or the nodes.
@@ -20,7 +21,9 @@ export type RestartBlocker =
       readonly type: "nodes";
       readonly hostname: string | undefined;
       readonly nodes: readonly UnfitNode[];
-    };
+    }
+  /** The strategy `Recreate` would wait for this Pod. */
+  | { readonly type: "formerPod"; readonly pod: EndingPod };
 
 interface Asked {
   readonly namespace: string;
@@ -44,7 +47,8 @@ export async function restartBlockers(
   const blockers = blockersAmong(nodes, asked);
   const mayNeedOthers = ({ misfit }: UnfitNode) =>
     misfit.type === "podAffinity" || misfit.type === "topologySpreadConstraints";
-  if (![...blockers.values()].some((blocker) => blocker.nodes.some(mayNeedOthers))) return blockers;
+  const unfit = [...blockers.values()].flatMap((each) => ("nodes" in each ? each.nodes : []));
+  if (!unfit.some(mayNeedOthers)) return blockers;
   // Pods that do not belong to the Ceph cluster may satisfy these rules
   return blockersAmong(nodes, {
     ...asked,
@@ -69,6 +73,8 @@ function blockersAmong(
   for (const { daemon, wanted, found } of daemons) {
     const state = changing.get(daemon);
     if (state === undefined || found === undefined) continue;
+    if (state.formerPod !== undefined)
+      blockers.set(daemon, { type: "formerPod", pod: state.formerPod });
     const now = unfitNodes(fit, wanted, nodesFor(wanted));
     if (now === undefined) continue;
     const tolerations = found.spec?.template.spec?.tolerations ?? [];

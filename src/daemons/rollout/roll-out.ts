@@ -529,6 +529,8 @@ async function choose<Own>(
       },
       isRefused: true,
     };
+  if (free.length === 0 && blocker?.type === "formerPod")
+    return { held: { daemon: first, why: blocker }, isRefused: true };
   // daemons that stop one at a time keep their order, in which the active one may come last
   const inTurn = options.choose === undefined ? free.slice(0, 1) : free;
   const withImage = inTurn.filter((daemon) => !untried.has(daemon));

@@ -8,6 +8,7 @@ import { checkCephHazards, checkHazards, checkSpace } from "./check-hazards.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
 import { fenceDeadNodes, keepFences, removeOldTaints } from "./dead-nodes/step.ts";
+import { releaseClusterPods } from "./dead-nodes/stuck-pods.ts";
 import { ensureBudgets } from "./drain/budgets.ts";
 import { ensureOsdBudgets } from "./drain/step.ts";
 import { protectIdentity } from "./identity/protection.ts";
@@ -116,6 +117,7 @@ export async function reconcileCluster(
   const config = await run("ceph config", (world) => ensureConfig(world, act, { versions }));
 
   // The mgrs
+  await run("stuck pods", (world) => releaseClusterPods(world, act, plan.found?.plan.quorum?.map));
   const mgrs = await run("mgrs", (world) =>
     ensureMgrs(world, act, { daemons, mons, monsAreDone: areMonsDone(keys, protocols) }),
   );

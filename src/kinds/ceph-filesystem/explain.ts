@@ -9,12 +9,14 @@ import {
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
 import { sayTroubles, type Trouble } from "../../daemons/diagnosis/trouble.ts";
+import { sayEndingPod } from "../../daemons/pod/stuck-pods.ts";
 import { type Dependents, sayAllDependents } from "../../reconcile/deletion/dependents.ts";
 import { forceDeletion } from "../../reconcile/deletion/is-forced.ts";
 import { sayWithoutMds } from "../../reconcile/health/explain.ts";
 import { sayServedWithout } from "../../reconcile/health/spare-daemons.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
 import type { Loan } from "./loans.ts";
+import type { StuckMds } from "./stuck-mdss.ts";
 
 /** Facts to report about a file system. `words` is Ceph's error. */
 export type FilesystemFact =
@@ -63,7 +65,11 @@ export type FilesystemFact =
   /** Ceph cannot list its contents; `more`: what its MDSs wait for. */
   | { readonly type: "contentsUnknown"; readonly why: string; readonly more: string | undefined }
   | { readonly type: "removing"; readonly words: string }
+  | ({ readonly type: "stuckMds" } & StuckMds)
   | { readonly type: "endingMdss"; readonly mdss: readonly string[] };
+
+const sayStuck = ({ mds, pod }: StuckMds) =>
+  `Ceph still lists mds.${mds}, and its ${sayEndingPod(pod)}`;
 
 const untagging = (pool: string) => `ceph osd pool application rm ${pool} cephfs data`;
 
@@ -109,6 +115,8 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `Cannot check file system ${name} for subvolumes: ${fact.why}${fact.more === undefined ? "" : `; ${fact.more}`}; to keep it, set spec.preserveFilesystemOnDelete; to delete it with all its data, set the annotation ${forceDeletion}: "true"`;
     case "removing":
       return `Removing file system ${name}: ${fact.words}`;
+    case "stuckMds":
+      return `Removing file system ${name}: ${sayStuck(fact)}`;
     case "endingMdss":
       return `Removing MDSs of ${name}: ${fact.mdss.join(", ")}`;
   }
@@ -122,7 +130,7 @@ export type SurplusFact =
   | { readonly type: "specChanged" }
   /** `words` is Ceph's reason. */
   | { readonly type: "hasRank"; readonly mds: string; readonly words: string }
-  | { readonly type: "ending" };
+  | { readonly type: "ending"; readonly stuck?: StuckMds | undefined };
 
 /** The sentence for surplus MDSs. */
 export function explainSurplus(
@@ -144,7 +152,7 @@ function saySurplus(fact: SurplusFact): string {
     case "hasRank":
       return `${fact.mds} still has a rank, and Ceph refuses to stop it: ${fact.words}`;
     case "ending":
-      return "they are stopping";
+      return fact.stuck === undefined ? "they are stopping" : sayStuck(fact.stuck);
   }
 }
 

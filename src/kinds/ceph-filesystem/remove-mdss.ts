@@ -1,11 +1,13 @@
 import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
-import { Deployment, deleteStored, isOwnedBy, Pod, Secret } from "../../kube/index.ts";
+import { isStuck } from "../../daemons/pod/stuck-pods.ts";
+import { Deployment, deleteStored, isOwnedBy, Node, Pod, Secret } from "../../kube/index.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import { mdsType } from "./daemon-type.ts";
 import { mdsSettingNames } from "./mds-settings.ts";
 import type { World } from "./observe.ts";
+import { stuckMdss } from "./stuck-mdss.ts";
 
 /**
  * Names of all MDSs of this file system with a remaining Deployment, Secret or setting. It also
@@ -32,8 +34,9 @@ export async function mdssLeft(
 }
 
 /**
- * Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. Returns
- * true when nothing is left.
+ * Removes an MDS: first its Deployment; once its Pod is gone, its key, settings and Secret. A Pod
+ * that is stuck on a node counts as gone once Ceph no longer hears its MDS. Returns true when
+ * nothing is left.
  */
 export async function removeMds(
   world: World,
@@ -52,7 +55,9 @@ export async function removeMds(
     namespace,
     labels: { rook_cluster: namespace, app: mdsType.app, mds },
   });
-  if (pods.length > 0) return false;
+  const seen = { nodes: await kube.list(Node), now: world.now };
+  if (!pods.every((pod) => isStuck(pod, seen))) return false;
+  if ((await stuckMdss(world, act)).some((each) => each.mds === mds)) return false;
   await removeDaemonUser(ceph, `mds.${mds}`);
   const section = `mds.${mds}`;
   // settings in the CephCluster's cephConfig belong to the CephCluster

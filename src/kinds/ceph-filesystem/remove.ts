@@ -42,6 +42,7 @@ import { ownsFilesystem, poolsToRemove } from "./own-pools.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { isBeingRemoved, markRemoval } from "./removal-mark.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
+import { stuckMdss } from "./stuck-mdss.ts";
 
 type Outcome = StepOutcome<FilesystemReason> | Refusal;
 
@@ -111,13 +112,17 @@ export async function removeFilesystemOf(world: World, act: Act): Promise<Outcom
   const left = await mdssLeft(world, act, config);
   const gone = await Promise.all(left.map((mds) => removeMds(world, act, mds, config)));
   const staying = left.filter((_, index) => gone[index] !== true);
-  return staying.length === 0
-    ? done
-    : waiting(
-        "Deleting",
-        explainFilesystem(object, { type: "endingMdss", mdss: staying }),
-        recheck.change,
-      );
+  if (staying.length === 0) return done;
+  const ending = explainFilesystem(object, { type: "endingMdss", mdss: staying });
+  return (await waitForStuckMds(world, act)) ?? waiting("Deleting", ending, recheck.change);
+}
+
+/** Undefined unless an MDS runs on a node that is not Ready, where nobody can stop it. */
+async function waitForStuckMds(world: World, act: Act): Promise<Outcome | undefined> {
+  const [stuck] = await stuckMdss(world, act);
+  if (stuck === undefined) return undefined;
+  const message = explainFilesystem(world.object, { type: "stuckMds", ...stuck });
+  return waiting("Deleting", message, recheck.slowWork);
 }
 
 async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): Promise<Outcome> {
@@ -139,6 +144,8 @@ async function removeFromCeph(world: World, act: Act, filesystem: Filesystem): P
     if (permit.reason !== "ObjectHasDependents") await stopBorrowing(act, filesystem);
     return leaveOrWait(act, permit);
   }
+  const stuck = await waitForStuckMds(world, act);
+  if (stuck !== undefined) return stuck;
   await markRemoval(world, act, permit);
   const token = await ownTokenSecret(world, act, names.token(name));
   if (token !== undefined) await disableMirroring(world, act, permit, { filesystem, token });

@@ -8,6 +8,7 @@ import { explainSurplus, type SurplusFact } from "./explain.ts";
 import type { View, World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
+import { stuckMdss } from "./stuck-mdss.ts";
 
 /**
  * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are
@@ -55,5 +56,6 @@ export async function removeSurplus(
     if (!verdict.ok) return wait({ type: "hasRank", mds: first, words: verdict.why });
     await removeMds(world, act, first, config);
   }
-  return wait({ type: "ending" });
+  const stuck = (await stuckMdss(world, act)).find(({ mds }) => left.includes(mds));
+  return wait({ type: "ending", stuck });
 }

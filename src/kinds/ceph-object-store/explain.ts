@@ -13,6 +13,7 @@ import {
   sayHelp,
 } from "../../daemons/diagnosis/advice.ts";
 import { sayTime } from "../../daemons/diagnosis/trouble.ts";
+import { type EndingPod, sayEndingPod } from "../../daemons/pod/stuck-pods.ts";
 
 /** Facts to report about a store. `words` is the error of Ceph or of RGW. */
 export type StoreFact =
@@ -31,7 +32,7 @@ export type StoreFact =
   | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" | "negativeInstances" }
   | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
   | { readonly type: "rootInactive"; readonly zone: string }
-  | { readonly type: "endingGateways" }
+  | { readonly type: "endingGateways"; readonly stuck?: EndingPod | undefined }
   | CertificateEnds;
 
 /** The Secret with the RGWs' certificate. */
@@ -84,7 +85,8 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
     case "noAdminApi":
       return "the operator cannot manage users and claims, because spec.protocols.enableAPIs lacks admin";
     case "endingGateways":
-      return `Removing the RGWs of ${name}`;
+      if (fact.stuck === undefined) return `Removing the RGWs of ${name}`;
+      return `Removing the RGWs of ${name}: Ceph still lists one, and ${sayEndingPod(fact.stuck)}`;
     case "certificateEnds":
       return `${sayExpiry(fact)}; ${sayHelp([helpToRenew(store.metadata.namespace, fact)])}`;
   }

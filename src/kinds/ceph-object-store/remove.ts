@@ -27,13 +27,7 @@ import { configDump, configRemove } from "../../ceph/commands/config.ts";
 import { getPeriod } from "../../ceph/commands/rgw.ts";
 import { deleteZone } from "../../ceph/commands/rgw-multisite.ts";
 import { listBuckets } from "../../ceph/gateway/buckets.ts";
-import {
-  Deployment,
-  type KubeObject,
-  type KubeReader,
-  type ObjectKey,
-  Pod,
-} from "../../kube/index.ts";
+import { Deployment, type KubeObject, type KubeReader, type ObjectKey } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, sayAllDependents } from "../../reconcile/deletion/dependents.ts";
 import {
@@ -69,8 +63,8 @@ import {
   purgeSharedPools,
   removeZonePools,
 } from "../../rgw/zone-pools.ts";
-import { rgwType } from "./daemon-type.ts";
 import { explainStore } from "./explain.ts";
+import { gatewaysLeft } from "./gateways-left.ts";
 import { attempt, type World } from "./observe.ts";
 import { ownOptions } from "./options.ts";
 import type { StoreReason } from "./reasons.ts";
@@ -255,8 +249,8 @@ export async function removeStore(
   // this comes before the evidence: as long as an RGW runs, it can create a bucket
   const key = { namespace, name: names.deployment(name) };
   const uid = (await live.get(Deployment, key))?.metadata.uid;
-  const labels = { rook_cluster: namespace, app: rgwType.app, rgw: name };
-  const haveEnded = uid === undefined && (await live.list(Pod, { namespace, labels })).length === 0;
+  const left = uid === undefined ? await gatewaysLeft(world, act) : {};
+  const haveEnded = left === undefined;
 
   const title = await titleOf(world, live);
   const state: ZoneState = mayGo(title) ? await zoneStateOf(world, act) : { type: "noRoot" };
@@ -283,7 +277,11 @@ export async function removeStore(
   if (inUse !== undefined) return inUse;
   if (uid !== undefined) await kube.delete(Deployment, key, { uid });
   if (!haveEnded)
-    return waiting("Deleting", explainStore(object, { type: "endingGateways" }), recheck.change);
+    return waiting(
+      "Deleting",
+      explainStore(object, { type: "endingGateways", ...left }),
+      left.stuck ? recheck.slowWork : recheck.change,
+    );
 
   const outcome =
     permit.state === "permitted"

@@ -19,9 +19,11 @@ import {
   type RotationFacts,
 } from "../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../daemons/key-type.ts";
+import { selectedBy } from "../../daemons/lookups.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons/pod/pods.ts";
+import { isOverdue, podInTheWay } from "../../daemons/pod/stuck-pods.ts";
 import { sayHold } from "../../daemons/rollout/explain.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
 import {
@@ -42,6 +44,7 @@ import {
   keyStatusOf,
   observeDaemons,
 } from "./child-daemons.ts";
+import { releaseStuckPods } from "./release-pods.ts";
 
 /** What a kind knows of its daemons in one pass. `Hold` is why one of them must not be stopped. */
 export interface DaemonOptions<Hold> {
@@ -108,18 +111,23 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const all = daemons.ids(world.object).map((name): DaemonView => {
     const found = seen.own.find((each) => find(each)?.id === name);
     const inCeph = options.inCeph?.(name);
+    const pods = seen.pods.filter((each) => find(each)?.id === name);
     const isBack =
       found !== undefined &&
       isSettled(found, false) &&
       inCeph?.isListed !== false &&
       inCeph?.transition === undefined;
-    const pods = seen.pods.filter((each) => find(each)?.id === name);
     const lagging = isRolling(found)
       ? currentPod(pods.filter((each) => !isReady(each) && !hasEnded(each)))
       : undefined;
-    return { name, found, pod: currentPod(pods), lagging, inCeph, isBack };
+    const overdue = pods.filter((each) => isOverdue(each, world.now));
+    const formerPod = found && podInTheWay(found, overdue);
+    return { name, found, pod: currentPod(pods), lagging, formerPod, inCeph, isBack };
   });
   const managed = all.filter(({ name }) => !seen.unmanaged.has(name));
+  const deployments = managed.flatMap(({ found }) => found ?? []);
+  const ownPods = deployments.flatMap((each) => selectedBy(seen.pods, each));
+  await releaseStuckPods(act, { pods: ownPods, deployments, now: world.now });
 
   // one answer for keys and Deployments, so that one restart brings both a new key and a new image
   let first: Promise<string | undefined> | undefined;

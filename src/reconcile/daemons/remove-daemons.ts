@@ -1,5 +1,6 @@
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import { isOverdue } from "../../daemons/pod/stuck-pods.ts";
 import {
   Deployment,
   deleteStored,
@@ -99,8 +100,7 @@ async function remove<T extends KubeObject>(
     if (found !== undefined && isOwnedBy(found, owner.uid)) await deleteStored(kube, kind, found);
   };
   // a Pod on a lost node outlasts its grace period; without a key it can do nothing
-  const mayRun = ({ metadata: { deletionTimestamp: end } }: Pod) =>
-    end === undefined || Date.parse(end) > now;
+  const mayRun = (pod: Pod) => !isOverdue(pod, now);
   const ending: string[] = [];
   for (const id of ids) {
     const ofDaemon = {

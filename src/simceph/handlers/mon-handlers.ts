@@ -158,7 +158,7 @@ export const monTellHandlers: Readonly<SimHandlers> = {
   },
 };
 
-function status({ state, now }: SimCall): unknown {
+function status({ state, now, gatewayIds }: SimCall): unknown {
   const osds = [...state.osds.values()];
   const up = osds.filter((osd) => osd.up);
   const total = up.reduce((sum, osd) => sum + osd.sizeKib * 1024, 0);
@@ -204,9 +204,20 @@ function status({ state, now }: SimCall): unknown {
       modules: [...state.mgrModules].sort(),
       services: servedUrls(state, now),
     },
-    servicemap: { epoch: 1, modified: stamp(state.createdAt), services: {} },
+    servicemap: {
+      epoch: 1,
+      modified: stamp(state.createdAt),
+      services: servicesOf(gatewayIds?.() ?? []),
+    },
     progress_events: {},
   };
+}
+
+/** Unlike Ceph's service map, this one drops a silent RGW at once. */
+function servicesOf(gateways: readonly string[]): unknown {
+  if (gateways.length === 0) return {};
+  const daemons = gateways.map((id, index) => [4100 + index, { metadata: { id } }] as const);
+  return { rgw: { daemons: { summary: "", ...Object.fromEntries(daemons) } } };
 }
 
 function fsSummary({ fsMap, createdAt }: SimState): unknown {

@@ -14,6 +14,8 @@ export interface SimCall {
   readonly version: string;
   /** Finds the RGW of any cluster that answers at a URL. */
   readonly gatewayAt?: (url: string) => SimGateway | undefined;
+  /** The RGWs that reach this cluster, each as its user without `client.rgw.`. */
+  readonly gatewayIds?: () => readonly string[];
 }
 
 /**

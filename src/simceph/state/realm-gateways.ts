@@ -40,3 +40,11 @@ export function gatewayAt(
     }
   return undefined;
 }
+
+/** The ids under which the running RGWs of a cluster are in its service map. */
+export function gatewayIds({ namespace }: SimState, view: DaemonView): string[] {
+  return view
+    .pods(namespace, "rook-ceph-rgw")
+    .filter(({ status }) => status?.containerStatuses?.some(({ state }) => state?.running))
+    .map(({ metadata }) => `${metadata.labels?.["rook_object_store"]?.replaceAll("-", ".")}.a`);
+}

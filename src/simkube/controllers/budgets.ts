@@ -6,7 +6,7 @@ import {
 } from "../../kube/kinds.ts";
 import { specSelector } from "../api/selectors.ts";
 import type { SimObject } from "../api/sim-object.ts";
-import { isStaying } from "./owned.ts";
+import { controllerOf, isStaying } from "./owned.ts";
 import { isPodReady } from "./replicas.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
 
@@ -30,7 +30,9 @@ export function reconcileBudget(
   const healthy = selected.filter(
     (pod) => isStaying(pod) && isPodReady(pod) && evicted[pod.metadata.name ?? ""] === undefined,
   ).length;
-  const expected = expectedOf(store, selected);
+  // no controller replaces a deleted Pod that has no owner
+  const counted = selected.filter((pod) => isStaying(pod) || controllerOf(pod) !== undefined);
+  const expected = expectedOf(store, counted);
   const { maxUnavailable, minAvailable } = budget.spec ?? {};
   const desired =
     maxUnavailable !== undefined

@@ -13,8 +13,13 @@ export interface PodIndex {
 export function createPodIndex(): PodIndex {
   const byOwner = createObjectIndex<Pod>();
   const byNode = createObjectIndex<Pod>();
+  const owners = new Map<string | undefined, string | undefined>();
   return {
     keep: (pod, isThere) => {
+      const { uid } = pod.metadata;
+      if (owners.get(uid) !== controllerOf(pod)) byOwner.keep(owners.get(uid), pod, false);
+      if (isThere) owners.set(uid, controllerOf(pod));
+      else owners.delete(uid);
       byOwner.keep(controllerOf(pod), pod, isThere);
       byNode.keep(pod.spec?.nodeName, pod, isThere);
     },

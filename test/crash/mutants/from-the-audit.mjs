@@ -31,7 +31,7 @@ export const mutants = [
     name: "takes-a-surplus-mgrs-key-first",
     what: "the key of a surplus mgr goes while its Pod still runs",
     file: "src/kinds/ceph-cluster/mgr/step.ts",
-    find: '|| podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)) continue;',
+    find: '|| podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id && !isStuck(pod, world))) continue;',
     put: ") continue;",
     workload: "change-one-mgr-less",
     plan: "none",

@@ -2,6 +2,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, unreadySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
+import { hasOwner, isStuck } from "../../../daemons/pod/stuck-pods.ts";
 import type { Node, Pod, PodDisruptionBudget, Stored } from "../../../kube/index.ts";
 import { closureOf } from "../pass/closure.ts";
 import { apps } from "../pass/names.ts";
@@ -19,6 +20,8 @@ export interface ExhaustedBudget {
    * selects are missing.
    */
   readonly awaitsPods: boolean;
+  /** A node that is not Ready, and has a stuck Pod that the budget counts. */
+  readonly stuckOn?: string;
 }
 
 /**
@@ -52,6 +55,8 @@ export function exhaustedBudgets(
       ? hostnameOf(node)
       : [];
   };
+  const isReleased = (pod: Pod) => isStuck(pod, { nodes, now }) && !hasOwner(pod);
+  const counted = pods.filter((pod) => !hasEnded(pod) && !isReleased(pod));
   const sorted = budgets.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name));
   return sorted.flatMap(({ metadata, spec, status }): ExhaustedBudget[] => {
     if (
@@ -59,9 +64,7 @@ export function exhaustedBudgets(
       (status.observedGeneration ?? 0) < (metadata.generation ?? 0)
     )
       return [];
-    const selected = pods.filter(
-      (pod) => selects(spec?.selector, pod.metadata.labels) && !hasEnded(pod),
-    );
+    const selected = counted.filter((pod) => selects(spec?.selector, pod.metadata.labels));
     const [first, ...others] = selected.filter(isReady);
     if (first === undefined) return [];
     const hostnames = [...new Set([first, ...others].flatMap(closedHost))].sort();
@@ -82,8 +85,10 @@ export function exhaustedBudgets(
     const isOfDomain = Object.keys(spec?.selector?.matchLabels ?? {}).some((label) =>
       label.startsWith(topologyLabelPrefix),
     );
+    const stuckOn = selected.find((pod) => isStuck(pod, { nodes, now }))?.spec?.nodeName;
     return [
       {
+        ...(stuckOn === undefined ? {} : { stuckOn }),
         name: metadata.name,
         of,
         hostnames,

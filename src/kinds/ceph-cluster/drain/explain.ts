@@ -106,9 +106,12 @@ export function sayExhausted(
       return `PodDisruptionBudget ${namesOf(alike)} ${plural(alike.length, "allows", "allow")} no eviction from ${hostnames}: ${remedy}`;
     },
   );
+  const nodes = [...new Set(awaited.flatMap(({ stuckOn }) => stuckOn ?? []))].sort();
+  const stuck = nodes.map((node) => `a Pod that cannot terminate on ${node} counts as missing`);
   if (awaited.some(({ of }) => of !== "foreign"))
     return [
       ...sentences,
+      ...stuck,
       "to evict anyway, which may interrupt Ceph, set disruptionManagement.managePodBudgets to false",
     ];
   if (awaited.length > 0 || budgets.length === 0) return sentences;

@@ -8,6 +8,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { isReady, isSettled, newestRunning, runningSince } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
+import { isStuck } from "../../../daemons/pod/stuck-pods.ts";
 import { followPlan } from "../../../daemons/rollout/follow-plan.ts";
 import { replacedMgrs } from "../../../daemons/rollout/replaced-mgrs.ts";
 import { rollOut } from "../../../daemons/rollout/roll-out.ts";
@@ -192,8 +193,8 @@ function isMissedOther(world: World, daemon: string): boolean {
 }
 
 /**
- * Removes mgrs that the spec no longer requests: first the daemon and then, once its Pod is gone,
- * its key.
+ * Removes mgrs that the spec no longer requests: first the daemon and then, once its Pod is gone
+ * or stuck, its key.
  */
 async function removeSurplus(
   world: World,
@@ -213,7 +214,7 @@ async function removeSurplus(
     if (
       id === undefined ||
       !isSurplus(id) ||
-      podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id)
+      podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id && !isStuck(pod, world))
     )
       continue;
     await removeDaemonUser(connection, `mgr.${id}`);

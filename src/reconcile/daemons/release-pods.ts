@@ -1,0 +1,78 @@
+import { unlessKubeError } from "../../api/if-installed.ts";
+import { selectedBy } from "../../daemons/lookups.ts";
+import { hasEnded, isRolling } from "../../daemons/pod/pods.ts";
+import { hasOwner, isOverdue, mayRelease } from "../../daemons/pod/stuck-pods.ts";
+import {
+  Deployment,
+  isKubeError,
+  keyOf,
+  Node,
+  Pod,
+  rejectionOf,
+  type Stored,
+} from "../../kube/index.ts";
+import type { Act } from "../pass/pass.ts";
+
+/** On a Deployment: the released Pods for which it no longer has to wait. */
+const releasedAnnotation = "ceph.rook.io/released-pods";
+
+/** Daemons whose Pods may be released: they have no data of their own. */
+interface Releasable {
+  readonly pods: readonly Stored<Pod>[];
+  readonly deployments: readonly Stored<Deployment>[];
+  /** Milliseconds since 1970. */
+  readonly now: number;
+}
+
+/**
+ * Takes the owner from each of these Pods that is stuck on a node that is not Ready and has no PVC.
+ * Then neither `Recreate` nor a budget counts it. The Pod keeps its labels and its status, because
+ * its daemon may still run: fences and deletions look at it.
+ */
+export async function releaseStuckPods(
+  act: Pick<Act, "kube" | "log">,
+  { pods, deployments, now }: Releasable,
+): Promise<void> {
+  const overdue = pods.filter((pod) => isOverdue(pod, now));
+  if (overdue.length === 0) return;
+  const nodes = await act.kube.list(Node);
+  for (const pod of overdue.filter((each) => mayRelease(each, { nodes, now })))
+    await release(act, pod);
+  for (const deployment of deployments) await wake(act, deployment, selectedBy(pods, deployment));
+}
+
+/** If the API server refuses, the Pod keeps blocking, and the steps that wait for it name its node. */
+async function release({ kube, log }: Pick<Act, "kube" | "log">, pod: Stored<Pod>): Promise<void> {
+  const facts = { name: pod.metadata.name, node: pod.spec?.nodeName };
+  const patch = { metadata: { uid: pod.metadata.uid, ownerReferences: null } };
+  const refusal = await rejectionOf(() => kube.mergePatch(Pod, keyOf(pod), patch)).catch(
+    (error: unknown) => {
+      if (isKubeError(error, "forbidden", "notFound")) return error.message;
+      throw error;
+    },
+  );
+  if (refusal === undefined) log.info("released a stuck Pod", facts);
+  else log.warn("cannot release a stuck Pod", { ...facts, refusal });
+}
+
+/**
+ * The Deployment controller reacts when a Pod is removed, but not when it loses its owner. So a
+ * Deployment that already waits needs a change of its own.
+ */
+async function wake(
+  { kube }: Pick<Act, "kube">,
+  deployment: Stored<Deployment>,
+  pods: readonly Stored<Pod>[],
+): Promise<void> {
+  const left = pods.filter((pod) => !hasEnded(pod));
+  const hasOnlyReleased = left.length > 0 && !left.some(hasOwner);
+  if (!hasOnlyReleased || isRolling(deployment) || deployment.spec?.replicas === 0) return;
+  const { uid, annotations } = deployment.metadata;
+  const names = left
+    .map(({ metadata }) => metadata.name)
+    .sort()
+    .join(",");
+  if (annotations?.[releasedAnnotation] === names) return;
+  const patch = { metadata: { uid, annotations: { [releasedAnnotation]: names } } };
+  await unlessKubeError(kube.mergePatch(Deployment, keyOf(deployment), patch), "notFound");
+}

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import { problemsOf } from "../../../../test/support/application-scene.ts";
 import { drainNode } from "../../../../test/support/drain-node.ts";
+import { exampleFilesystem } from "../../../../test/support/example-filesystem.ts";
+import { runFor } from "../../../../test/support/go-back.ts";
 import {
   commandsOf,
   namespace,
@@ -13,6 +15,7 @@ import { keyOf } from "../../../../test/support/store-objects.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/index.ts";
 import { disksAnnotation, powerAnnotation } from "../../../simkube/index.ts";
@@ -535,6 +538,24 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
   const late = await lookAt(world);
   expect(verdictsOf(late)).toContain("fault RemovingOSDs");
   expect(screen(late)).not.toContain("#if-no-other-host");
+});
+
+test("a deletion that stands still is a fault, also while data moves", async () => {
+  const world = await createSettledWorld({ devices: oneDiskEach });
+  await world.kube.create(CephFilesystem, exampleFilesystem);
+  await world.settle();
+  for (const { metadata } of await world.kube.list(Pod, { labels: { app: "rook-ceph-mds" } }))
+    await world.kube.mergePatch(Pod, keyOf(metadata.name), {
+      metadata: { finalizers: ["example.com/keep"] },
+    });
+  await world.kube.delete(CephFilesystem, keyOf("myfs"));
+  await runFor(world, 120, 20);
+  await runFor(world, 3600, 1800);
+  showPgs(world, { "active+remapped+backfilling": 1 });
+
+  const { problems } = await lookAt(world);
+
+  expect(problems.find(({ code }) => code === "Deleting")?.severity).toBe("fault");
 });
 
 test("PGs that stay undersized get their remedy from the status", async () => {

@@ -231,8 +231,13 @@ function stallOf(
   if (reason === "AddingCopies" && isCopying) return undefined;
   // the daemons of all kinds are updated in one order
   const hasDaemons = (definition.daemonTypes ?? []).length > 0;
-  if (hasDaemons && hasDrainedDaemons(seen)) return undefined;
-  if (hasDaemons && states.some((each) => /backfilling|recovering|peering|activating/.test(each)))
+  // a deletion waits neither for drained daemons nor for data that moves
+  const mayAwaitOthers = hasDaemons && object.metadata.deletionTimestamp === undefined;
+  if (mayAwaitOthers && hasDrainedDaemons(seen)) return undefined;
+  if (
+    mayAwaitOthers &&
+    states.some((each) => /backfilling|recovering|peering|activating/.test(each))
+  )
     return undefined;
   // between two moves, all PGs may wait for their turn
   const resting = states.filter(
@@ -253,7 +258,7 @@ function stallOf(
   const operatorStarts = (seen.operator?.pods ?? []).map(({ metadata }) =>
     Date.parse(metadata.creationTimestamp),
   );
-  const awaitsMoves = hasDaemons || reason === "AddingCopies";
+  const awaitsMoves = mayAwaitOthers || reason === "AddingCopies";
   const movedAt = awaitsMoves ? endedMoveReportedAt(seen, reason) : undefined;
   const changed = Math.max(
     began ?? now,

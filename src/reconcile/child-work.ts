@@ -2,7 +2,6 @@ import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.t
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { volumesOf } from "../csi/observe/volumes.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { findHazards } from "../hazards/find-hazards.ts";
 import { type HazardFacts } from "../hazards/hazard.ts";
@@ -17,6 +16,7 @@ import { whyLeftAlone } from "./cluster/left-alone.ts";
 import { reachCeph } from "./cluster/reach-ceph.ts";
 import { takeOverRefusal } from "./cluster/take-over-refusal.ts";
 import { tenantOf } from "./cluster/tenant.ts";
+import { dependentVolumes } from "./deletion/dependent-volumes.ts";
 import { type Dependents, sayAllDependents } from "./deletion/dependents.ts";
 import type { Refusal } from "./deletion/gate.ts";
 import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
@@ -363,6 +363,6 @@ async function findCluster(
   const volumes =
     policy.allowUninstallWithVolumes === true
       ? []
-      : await volumesOf(live, { namespace, operatorNamespace });
+      : await dependentVolumes(live, { namespace, operatorNamespace });
   return volumes.length > 0 ? { cluster, volumes } : "doomed";
 }

@@ -1,7 +1,6 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import { poolDetails, poolOfMgrs } from "../../../ceph/commands/pool.ts";
-import { volumesOf } from "../../../csi/observe/volumes.ts";
 import {
   ConfigMap,
   Job,
@@ -14,6 +13,7 @@ import {
 } from "../../../kube/index.ts";
 import { tenantOf } from "../../../reconcile/cluster/tenant.ts";
 import { isNewerThanDeletion } from "../../../reconcile/deletion/creation-time.ts";
+import { dependentVolumes } from "../../../reconcile/deletion/dependent-volumes.ts";
 import { type Dependents, dependentObjects } from "../../../reconcile/deletion/dependents.ts";
 import { finalizerOf } from "../../../reconcile/deletion/finalizer.ts";
 import { deletionOf, gate, nothing, type Permission } from "../../../reconcile/deletion/gate.ts";
@@ -112,7 +112,7 @@ async function newerPools(world: World, { ceph }: Act): Promise<Dependents[]> {
 }
 
 async function volumesIn({ context }: World, { live }: Act): Promise<Dependents[]> {
-  const found = await volumesOf(live, context);
+  const found = await dependentVolumes(live, context);
   return found.length === 0
     ? []
     : [{ what: PersistentVolume.kind, count: found.length, names: found }];

@@ -10,6 +10,7 @@ export { type ExhaustedBudget, exhaustedBudgets, lastingMs } from "./drain/exhau
 export { remedyForBudget } from "./drain/explain.ts";
 export { nodeAddresses } from "./mon/network/node-address.ts";
 export { explainMonExit, storeAnswerOf } from "./mon/pod/explain-exit.ts";
+export { type DeviceOwners, observeOwners, withOwners } from "./osd/devices/device-owners.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";
 export { findingsOf } from "./osd/devices/findings.ts";
 export { helpWithLostNode } from "./osd/explain.ts";

@@ -1,7 +1,7 @@
 // The CephClusters of other namespaces. The operator may lack the permission to read them, and a
 // cluster that it cannot read must not block this one.
 
-import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { names } from "../../daemons/names.ts";
 import {
   missingRight,
@@ -41,4 +41,21 @@ export const clusterPath = ({ metadata }: Stored<CephCluster>): string =>
 export async function fsidIn(reader: StoredReader, namespace: string): Promise<string | undefined> {
   const secret = await unlessForbidden(reader.get(Secret, { namespace, name: names.identity }));
   return secretText(secret, "fsid")?.trim().toLowerCase() || undefined;
+}
+
+/**
+ * The other CephClusters that have OSDs of their own, as `namespace/name` by fsid. Only for
+ * messages: an fsid comes from the status if that has one, which needs no access to a Secret.
+ */
+export async function ownersByFsid(
+  reader: StoredReader,
+  namespace: string,
+): Promise<Map<string, string>> {
+  const owners = new Map<string, string>();
+  for (const other of await otherClusters(reader, namespace)) {
+    if (isExternal(other)) continue;
+    const fsid = other.status?.ceph?.fsid || (await fsidIn(reader, other.metadata.namespace));
+    if (fsid !== undefined) owners.set(fsid, clusterPath(other));
+  }
+  return owners;
 }

@@ -10,6 +10,7 @@ import {
   osdOfDeployment,
   refusedIn,
   withLostOsds,
+  withOwners,
 } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { counted } from "../../../text.ts";
 import { printable } from "../../frame/printable.ts";
@@ -155,6 +156,7 @@ export function unusedDisks({
   deployments,
   jobs,
   pods,
+  owners,
   skips,
   dump,
   metadata = [],
@@ -169,7 +171,7 @@ export function unusedDisks({
         : [[`${node}/${claim}`, { node, claim, findings }] as const];
     });
   const refused = [...new Map(answers).values()].flatMap(({ findings, ...place }) =>
-    refusedIn(findings, dump).map((it) => ({ ...place, ...it })),
+    withOwners(refusedIn(findings, dump), owners).map((it) => ({ ...place, ...it })),
   );
   const disks = (dump === undefined ? refused : withLostOsds(refused, dump)).map(
     ({ node, claim, device, refusal }): SkippedDisk => {

@@ -17,7 +17,13 @@ import {
   osdUse,
 } from "../../../ceph/commands/osd.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
-import { apps, osdOfDeployment } from "../../../kinds/ceph-cluster/for-commands.ts";
+import {
+  apps,
+  type DeviceOwners,
+  findingsOf,
+  observeOwners,
+  osdOfDeployment,
+} from "../../../kinds/ceph-cluster/for-commands.ts";
 import { Deployment, Job, Pod, type Stored } from "../../../kube/index.ts";
 import type { Gap, Look, Sources } from "../../shared/cluster/look.ts";
 import { observeSkips, type Skips } from "./skipped.ts";
@@ -32,6 +38,8 @@ export interface DiskWorld {
   /** The Jobs that inspect devices, and their Pods. */
   readonly jobs: readonly Stored<Job>[];
   readonly pods: readonly Pod[];
+  /** The other CephClusters whose OSDs these Jobs may have found. */
+  readonly owners: DeviceOwners;
   /** What Rook's Pods say, and why a log is missing there. */
   readonly skips: readonly Skips[];
   readonly gaps: readonly Gap[];
@@ -71,6 +79,8 @@ export async function observeDisks(
     kube.list(Job, ofApp(apps.prepare)),
     kube.list(Pod, ofApp(apps.prepare)),
   ]);
+  const refused = jobs.flatMap((job) => findingsOf(job, pods)?.refused ?? []);
+  const owners = await observeOwners(kube, namespace, refused);
   const look: Look = { ...sources, gaps: [] };
   const asked =
     nodes.length === 0 ? jobs : jobs.filter((job) => nodes.includes(boundTo(job) ?? ""));
@@ -93,6 +103,7 @@ export async function observeDisks(
     deployments,
     jobs,
     pods,
+    owners,
     skips,
     gaps: look.gaps,
     dump,

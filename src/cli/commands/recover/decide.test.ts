@@ -90,7 +90,7 @@ describe("the cluster", () => {
   test("is never that of another namespace", () => {
     expect(outcome({ osds: second, otherFsids: ["second"] })).toBe("restore old from a as d");
     expect(outcome({ otherFsids: ["old"] })).toMatch(
-      /^the nodes have neither OSDs nor a mon store/,
+      /^the nodes have only OSDs of CephClusters in other namespaces \(fsid old\)/,
     );
   });
 

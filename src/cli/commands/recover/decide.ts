@@ -61,6 +61,8 @@ export interface Survey {
 export type Refusal =
   | Mismatch
   | { readonly type: "nothingFound" }
+  /** The nodes have only OSDs of CephClusters in other namespaces. */
+  | { readonly type: "onlyOtherClusters"; readonly fsids: readonly string[] }
   | { readonly type: "severalClusters"; readonly fsids: readonly string[] }
   | { readonly type: "unknownFsid"; readonly fsid: string; readonly fsids: readonly string[] }
   | { readonly type: "clusterInUse"; readonly fsid: string }
@@ -483,10 +485,13 @@ function chooseCluster(
     return { type: "unknownFsid", fsid: chosen, fsids };
   const [only, ...more] = chosen === undefined ? fsids : [chosen];
   const unmarked = locked.filter(({ fsid }) => fsid === undefined).map(({ place }) => place);
-  if (only === undefined)
-    return unmarked.length === 0
-      ? { type: "nothingFound" }
-      : { type: "claimsUnmarked", places: unmarked };
+  if (only === undefined) {
+    if (unmarked.length > 0) return { type: "claimsUnmarked", places: unmarked };
+    const ofOthers = otherFsids.filter((fsid) => withOsds.includes(fsid));
+    return ofOthers.length > 0
+      ? { type: "onlyOtherClusters", fsids: ofOthers }
+      : { type: "nothingFound" };
+  }
   if (more.length > 0) return { type: "severalClusters", fsids };
   if (own !== undefined && own !== only && fsids.includes(own))
     return { type: "clusterInUse", fsid: own };

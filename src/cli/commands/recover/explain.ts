@@ -281,6 +281,8 @@ export function explainRefusal(refusal: Refusal): string {
   switch (refusal.type) {
     case "nothingFound":
       return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, that all nodes have joined Kubernetes, and that claims are Bound and have their former names and labels";
+    case "onlyOtherClusters":
+      return `the nodes have only OSDs of CephClusters in other namespaces (fsid ${refusal.fsids.join(", ")}), so this namespace has nothing to recover; leave these disks to their clusters, which kubectl get cephcluster --all-namespaces lists`;
     case "severalClusters":
       return `the nodes have data of the clusters ${refusal.fsids.join(" and ")}; choose one with --fsid`;
     case "unknownFsid":

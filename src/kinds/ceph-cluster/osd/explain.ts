@@ -1,6 +1,7 @@
 import { layoutOf } from "../../../api/ceph-cluster/osd-settings.ts";
 import type { SpecProblem } from "../../../api/shared/spec-problem.ts";
 import { type Advice, advise, sayCommand, sayHelp } from "../../../daemons/diagnosis/advice.ts";
+import { withSharedHostname } from "../../../daemons/diagnosis/shared-hostname.ts";
 import {
   sayShortly,
   sayTrouble,
@@ -184,7 +185,8 @@ function sayDown({ world, wanted, running, dump, keys, sightings }: OsdFindings)
     const withKey = trouble && key ? sayKey(trouble, key, osd.id) : trouble;
     const sighting = sightings.find((each) => each.osd.id === osd.id && each.foundOn.length > 0);
     const told = withKey && sighting ? withSighting(withKey, sighting) : withKey;
-    return told === undefined ? [] : [{ ...subject, trouble: told }];
+    if (told === undefined) return [];
+    return [{ ...subject, trouble: withSharedHostname(told, osd.hostname, world.nodes) }];
   });
   const sentences = [...Map.groupBy(lost, ({ claims }) => claims === undefined).values()].flatMap(
     (osds) => explainLostNodes(osds, world.context.namespace),

@@ -1,9 +1,11 @@
 import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { explainSharedHostname } from "../../../daemons/diagnosis/shared-hostname.ts";
 import { imageFor } from "../../../daemons/image/plan-versions.ts";
 import { areMany, letOthersRun } from "../../../daemons/in-portions.ts";
 import { keyTypeOf } from "../../../daemons/key-type.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { withOsdId } from "../../../daemons/lookups.ts";
+import { sharedHostnames } from "../../../daemons/pod/shared-hostnames.ts";
 import type { Act } from "../pass/act.ts";
 import { apps } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -19,6 +21,7 @@ import { ensureRotations } from "./claims/rotation.ts";
 import { locateOsds } from "./crush/locate-osds.ts";
 import { overweightOsds, placePortableHosts } from "./crush/misplaced.ts";
 import { outcomeOfOsds } from "./decide-outcome.ts";
+import { observeOwners, withOwners } from "./devices/device-owners.ts";
 import { remarksOf } from "./devices/prepare.ts";
 import { chooseDisks, withoutDuplicates } from "./duplicates.ts";
 import {
@@ -94,7 +97,9 @@ export async function ensureOsds(
   if (daemons === undefined || input.mons === undefined) return { outcome: notYet };
   const { context, plan } = daemons;
   const selected = storageNodes(context.spec.storage, world.nodes, placementOf(context, "osd"));
-  const { nodes } = selected;
+  const shared = sharedHostnames(world.nodes);
+  // a Job or an OSD for such a label could run on the wrong machine
+  const nodes = selected.nodes.filter(({ hostname }) => !shared.has(hostname));
   const deployed = world.deployments
     .filter((d) => appOf(d) === apps.osd)
     .flatMap((d) => osdOfDeployment(d) ?? []);
@@ -155,7 +160,11 @@ export async function ensureOsds(
   const serving = new Set(dump.osds.filter((o) => o.up === 1 && o.in === 1).map((o) => o.osd));
   const running = wanted.filter(({ id }) => serving.has(id));
   const out = rollout.progress === undefined ? outOsds(world, wanted, dump) : [];
-  const refused = withoutDeadDisks(unused, lostOsds([...out, ...running], found));
+  const owners = await observeOwners(act.kube, context.namespace, unused);
+  const refused = withoutDeadDisks(
+    withOwners(unused, owners),
+    lostOsds([...out, ...running], found),
+  );
   const areOthersUp =
     out.length > 0 && running.length > 0 && running.length + out.length === wanted.length;
   const findings: OsdFindings = {
@@ -189,6 +198,7 @@ export async function ensureOsds(
     warnings: [
       ...(findings.copies === "complete" ? explainOut(findings) : []),
       ...(await warnOfRoom(world, act, removals, dump)),
+      ...[...shared].map(([hostname, alike]) => explainSharedHostname(hostname, alike)),
       ...explainLostStore(refused),
       ...explainDuplicates(duplicates, wanted),
       ...inspected.searches.map((search) => explainSpared(world, search)),

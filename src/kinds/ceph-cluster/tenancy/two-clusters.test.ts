@@ -241,7 +241,7 @@ describe("a CephCluster in another namespace, with another folder", () => {
     expect(await readyOf(world, elsewhere)).toMatchObject({
       reason: "NoUsableDevices",
       message: expect.stringMatching(
-        /node1 \/dev\/sdb .*contains an OSD of another cluster \(fsid \S+\); .* jackdaw recover; wipe the device only if nobody needs that cluster's data/,
+        /node1 \/dev\/sdb .*contains an OSD of CephCluster rook-ceph\/rook-ceph; leave it/,
       ),
     });
     expect(world.ceph.state("rook-ceph")?.osds.size).toBe(3);
@@ -264,6 +264,8 @@ describe("a CephCluster in another namespace, with another folder", () => {
       cleanupPolicy: { wipeDevicesFromOtherClusters: true },
     });
     await spoil(world);
+    // with the fsid in its status, the message would name it as the owner
+    await world.kube.mergePatch(CephCluster, first, { status: null }, { subresource: "status" });
 
     await settle(world, elsewhere);
 

@@ -6,7 +6,12 @@ import { lastEvent } from "../../../../daemons/diagnosis/warnings.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { endedByOwnContainer } from "../../../../daemons/pod/job-container.ts";
 import { timeOf } from "../../../../daemons/pod/pods.ts";
-import { apps, findingsOf } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import {
+  apps,
+  findingsOf,
+  observeOwners,
+  withOwners,
+} from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { Job, jobEnd, Pod, type Stored } from "../../../../kube/index.ts";
 import type { ManagedObject } from "../../../../reconcile/kind-definition.ts";
 import { type Look, read } from "../../cluster/look.ts";
@@ -151,12 +156,13 @@ async function observeJobs(
     : [];
   const [jobPods, answers] = await Promise.all([podsOf(jobs), podsOf(inspections)]);
   const refused = inspections.flatMap((job) => findingsOf(job, answers)?.refused ?? []);
+  const owners = (await read(look, observeOwners(kube, namespace, refused))) ?? new Map();
   return {
     jobs,
     jobPods: await withLastWords(look, jobPods),
     imageTriedAt: judged
       .filter((job) => appOf(job) === apps.version)
       .flatMap((job) => timeOf(job.status?.completionTime) ?? []),
-    hasForeignOsds: refused.some(({ refusal }) => refusal.code === "foreign"),
+    hasForeignOsds: withOwners(refused, owners).some(({ refusal }) => refusal.code === "foreign"),
   };
 }

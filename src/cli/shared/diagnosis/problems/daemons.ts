@@ -7,6 +7,7 @@ import { type Advice, advise, command } from "../../../../daemons/diagnosis/advi
 import { daemonTrouble, hasRunAfter } from "../../../../daemons/diagnosis/daemon-trouble.ts";
 import { nodeTrouble } from "../../../../daemons/diagnosis/node-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
+import { withSharedHostname } from "../../../../daemons/diagnosis/shared-hostname.ts";
 import { adviceOf, type Trouble } from "../../../../daemons/diagnosis/trouble.ts";
 import { mayBeKilled } from "../../../../daemons/diagnosis/warnings.ts";
 import { sayLabel } from "../../../../daemons/image/daemon-images.ts";
@@ -363,8 +364,9 @@ export function troubleProblems(seen: Observed, away: readonly Away[]): Problem[
         daemon.node === undefined ? daemon.name : `${daemon.name} on ${daemon.node.metadata.name}`,
     }));
   const withFacts = troubled.map((daemon) => {
-    const trouble =
+    const found =
       daemon.trouble && withFoundDisk(seen, daemon, withNode(seen, daemon, daemon.trouble));
+    const trouble = found && withSharedHostname(found, boundTo(daemon.deployment), seen.nodes);
     const ofLeftover =
       helpWithReusedId(seen, daemon.deployment) ?? helpWithLeftover(seen, daemon.deployment);
     return {

@@ -29,7 +29,7 @@ describe("why a device is not used", () => {
   test("every code in the scripts is known, and the only others are the operator's", () => {
     expect([...new Set(answered)].sort()).toEqual(
       Object.keys(refusalCodes)
-        .filter((code) => !["removed", "neverKnown", "untold"].includes(code))
+        .filter((code) => !["removed", "neverKnown", "ofOtherCluster", "untold"].includes(code))
         .sort(),
     );
   });

@@ -3,8 +3,8 @@ import type { AnswerCodes, ScriptAnswer } from "../../../../daemons/diagnosis/sc
 import { sayTrouble, type Troubled } from "../../../../daemons/diagnosis/trouble.ts";
 
 /**
- * The codes of prepare_osds.py and their arguments, except for `removed`, `neverKnown` and
- * `untold`, which the operator adds.
+ * The codes of prepare_osds.py and their arguments, except for `removed`, `neverKnown`,
+ * `ofOtherCluster` and `untold`, which the operator adds.
  */
 export const refusalCodes = {
   absent: [],
@@ -59,12 +59,14 @@ export const refusalCodes = {
   metadataFull: ["device", "mib"],
   removed: ["id"],
   neverKnown: ["id"],
+  ofOtherCluster: ["cluster"],
   untold: ["count"],
 } as const satisfies AnswerCodes;
 
 /**
  * Why a device is not used, as the script reports it. `removed`: it contains an OSD that Ceph no
- * longer knows. `neverKnown`: the same in a cluster whose maps are younger than its OSDs. `untold`:
+ * longer knows. `neverKnown`: the same in a cluster whose maps are younger than its OSDs.
+ * `ofOtherCluster`: its OSD belongs to this CephCluster of the same Kubernetes cluster. `untold`:
  * this many devices did not fit in the answer.
  */
 export type DeviceRefusal = ScriptAnswer<typeof refusalCodes>;
@@ -398,6 +400,12 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "halfWiped":
     case "otherDisk":
       return explainOsdParts(refusal);
+    case "ofOtherCluster":
+      return {
+        what: `contains an OSD of CephCluster ${refusal.cluster}`,
+        help: "leave it to that cluster, and select only other devices in spec.storage",
+        isOwn: true,
+      };
     case "untold":
       return say(
         "were refused too; the Job's answer had no room for their reasons",

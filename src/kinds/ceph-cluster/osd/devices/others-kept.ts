@@ -1,7 +1,6 @@
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
-import { missingRight, Secret, secretText } from "../../../../kube/index.ts";
+import { fsidIn } from "../../../../reconcile/cluster/other-clusters.ts";
 import type { Act } from "../../pass/act.ts";
-import { names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
 
 /**
@@ -38,22 +37,11 @@ export async function othersKept(
   );
   const found = await Promise.all(
     others.map(async ({ metadata: { namespace: theirs, name } }) => {
-      const secret = await orUnread(live.get(Secret, { namespace: theirs, name: names.identity }));
-      const fsid = (secretText(secret, "fsid") ?? "").trim().toLowerCase();
+      const fsid = (await fsidIn(live, theirs)) ?? "";
       return { cluster: `${theirs}/${name}`, fsid: isFsid(fsid) ? fsid : undefined };
     }),
   );
   const unknown = found.filter(({ fsid }) => fsid === undefined).map(({ cluster }) => cluster);
   if (unknown.length > 0) return { type: "unknown", clusters: unknown.sort() };
   return { type: "these", fsids: [...new Set(found.flatMap(({ fsid }) => fsid ?? []))].sort() };
-}
-
-/** A namespace that the operator may not read does not block other clusters. */
-async function orUnread<T>(reading: Promise<T>): Promise<T | undefined> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (missingRight(error) === undefined) throw error;
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph.ts";
-import { failureOf, unlessAbsent } from "../or-undefined.ts";
+import { unlessAbsent } from "../or-undefined.ts";
 
 /**
  * The dashboard is a module of the active mgr. These commands work only after the mgr has loaded
@@ -70,12 +70,15 @@ export async function setDashboardSecretName(ceph: Ceph, name: string): Promise<
   await ceph.command({ prefix: "config-key set", key: secretNameKey }, { input: name });
 }
 
-/** `dashboard ac-user-show`: whether the user exists. */
-export async function hasDashboardUser(ceph: Ceph, username: string): Promise<boolean> {
-  return (
-    (await failureOf(ask(ceph, { prefix: "dashboard ac-user-show", username }), "ENOENT")) ===
-    undefined
+/** `dashboard ac-user-show`. The dashboard disables a user after too many wrong passwords. */
+export async function dashboardUserState(
+  ceph: Ceph,
+  username: string,
+): Promise<"missing" | "disabled" | "enabled"> {
+  const answer = ask(ceph, { prefix: "dashboard ac-user-show", username }).then((user) =>
+    (user as { enabled?: boolean } | undefined)?.enabled === false ? "disabled" : "enabled",
   );
+  return (await unlessAbsent(answer)) ?? "missing";
 }
 
 /**

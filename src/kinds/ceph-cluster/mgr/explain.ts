@@ -92,6 +92,10 @@ export function explainDashboard(fact: DashboardFact): string {
   }
 }
 
+/** A new password does not enable the user again. */
+export const adminIsDisabled =
+  "the dashboard's user admin is disabled, which happens after too many wrong passwords; to enable it, run ceph dashboard ac-user-enable admin";
+
 const certificateFlaws = {
   noSsl: "has no effect, because dashboard.ssl is false",
   missing: "does not exist, so the dashboard keeps its certificate; create the Secret",

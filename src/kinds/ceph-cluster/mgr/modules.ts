@@ -4,7 +4,7 @@ import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
 import {
   createDashboardAdmin,
-  hasDashboardUser,
+  dashboardUserState,
   setDashboardPassword,
 } from "../../../ceph/commands/dashboard.ts";
 import {
@@ -20,11 +20,17 @@ import { recheck } from "../../../reconcile/pass/outcome.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
-import { done, notYet, type Outcome, unsure, waiting } from "../pass/outcome.ts";
+import { done, notYet, unsure, waiting } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 import { passwordSecret } from "./build.ts";
 import { ensureCertificate, type WantedCertificate, wantedCertificate } from "./certificate.ts";
-import { explainDashboard, type RefusedModule, sayAlwaysOn, sayRefusedModule } from "./explain.ts";
+import {
+  adminIsDisabled,
+  explainDashboard,
+  type RefusedModule,
+  sayAlwaysOn,
+  sayRefusedModule,
+} from "./explain.ts";
 import { adminName, followPassword, recordPassword } from "./password.ts";
 
 const letters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
@@ -75,7 +81,7 @@ export async function ensureModules(
   );
   if (doubtful.length > 0) refused.push(...(await lackingAmong(connection, doubtful)));
 
-  let outcome: Outcome = done;
+  let ofDashboard: StepResult<never> = { outcome: done };
   const certificate = await wantedCertificate(world, act);
   if (spec.dashboard.enabled && !refused.some(({ name }) => name === "dashboard")) {
     const found = await dashboard(world, act, connection, {
@@ -84,11 +90,16 @@ export async function ensureModules(
       certificate,
     });
     if ("name" in found) refused.push(found);
-    else outcome = found;
+    else ofDashboard = found;
   }
   return {
-    outcome,
-    remarks: [...refused.map(sayRefusedModule), ...lasting, ...certificate.remarks],
+    outcome: ofDashboard.outcome,
+    remarks: [
+      ...refused.map(sayRefusedModule),
+      ...lasting,
+      ...certificate.remarks,
+      ...(ofDashboard.remarks ?? []),
+    ],
   };
 }
 
@@ -135,18 +146,19 @@ async function dashboard(
     readonly mgrsAreDone: boolean;
     readonly certificate: WantedCertificate;
   },
-): Promise<Outcome | RefusedModule> {
+): Promise<StepResult<never> | RefusedModule> {
   const { dashboard: wanted } = world.context.spec;
-  const loading = waiting("StartingMgrs", explainDashboard({ type: "loading" }), recheck.change);
+  const loading = {
+    outcome: waiting("StartingMgrs", explainDashboard({ type: "loading" }), recheck.change),
+  };
   if (!isEnabled) return loading;
   try {
     if (wanted.ssl && !(await ensureCertificate(world, act, certificate))) return loading;
-    if (!(await admin(world, act, connection)))
-      return waiting(
-        "StartingMgrs",
-        explainDashboard({ type: "passwordMadeByOthers" }),
-        recheck.conflict,
-      );
+    const state = await dashboardUserState(connection, adminName);
+    if (!(await admin(world, act, connection, state !== "missing"))) {
+      const message = explainDashboard({ type: "passwordMadeByOthers" });
+      return { outcome: waiting("StartingMgrs", message, recheck.conflict) };
+    }
     const url = world.ceph?.status.mgrmap.services["dashboard"];
     if (mgrsAreDone && url !== undefined && !servesAt(url, wanted)) {
       // the module reads these settings only when it starts, which it does with every mgr that the
@@ -155,7 +167,7 @@ async function dashboard(
       return loading;
     }
     // from here the module starts by itself: it checks for its certificate every 5 s
-    return done;
+    return { outcome: done, remarks: state === "disabled" ? [adminIsDisabled] : [] };
   } catch (error) {
     // the mgr accepts a module's commands only after it has loaded the module
     if (
@@ -173,14 +185,15 @@ async function dashboard(
       )
     )
       return (
-        (await lackingAmong(connection, ["dashboard"]))[0] ??
-        unsure(
-          waiting(
-            "StartingMgrs",
-            explainDashboard({ type: "silent", words: error.message }),
-            recheck.change,
+        (await lackingAmong(connection, ["dashboard"]))[0] ?? {
+          outcome: unsure(
+            waiting(
+              "StartingMgrs",
+              explainDashboard({ type: "silent", words: error.message }),
+              recheck.change,
+            ),
           ),
-        )
+        }
       );
     throw error;
   }
@@ -206,9 +219,8 @@ function servesAt(
  * Ensures the dashboard's admin user and the Secret with its password; false if another client is
  * creating the Secret.
  */
-async function admin(world: World, act: Act, connection: Ceph): Promise<boolean> {
+async function admin(world: World, act: Act, connection: Ceph, exists: boolean): Promise<boolean> {
   const key = { namespace: world.context.namespace, name: names.dashboardPassword };
-  const exists = await hasDashboardUser(connection, adminName);
   const cached = exists ? await act.kube.get(Secret, key) : undefined;
   if (cached !== undefined) {
     await followPassword(world, act, secretText(cached, "password") ?? "");

@@ -1,4 +1,5 @@
 import { beforeEach, expect, test } from "@jest/globals";
+import { sayOf } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { passwordDigestKey, setDashboardPassword } from "../../../ceph/commands/dashboard.ts";
@@ -67,4 +68,18 @@ test("an empty password in the Secret changes nothing", async () => {
   await changeSecret("");
 
   expect(inCeph()).toBe(before);
+});
+
+test("the Ready cluster says how to enable an admin whom wrong passwords have disabled", async () => {
+  expect((await sayOf(world)).message).not.toContain("admin");
+  world.ceph.surround(async ({ prefix }, run) =>
+    prefix === "dashboard ac-user-show" ? { ...((await run()) as object), enabled: false } : run(),
+  );
+
+  await world.settle();
+
+  expect(await sayOf(world)).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("ceph dashboard ac-user-enable admin"),
+  });
 });

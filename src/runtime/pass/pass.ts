@@ -170,6 +170,10 @@ function parsed<T extends KubeObject>(kind: Kind<T>, object: Stored<T>): Stored<
     : object;
 }
 
+/** The scheduler and Services act on the condition `Ready` of these kinds. */
+const isOfKubelet = ({ apiVersion, kind }: Pick<Kind, "apiVersion" | "kind">): boolean =>
+  apiVersion === "v1" && (kind === "Node" || kind === "Pod");
+
 async function runPass<T extends KubeObject>(
   object: Stored<T>,
   fn: ReconcileFunction<T>,
@@ -196,6 +200,10 @@ async function runPass<T extends KubeObject>(
       status = { ...status, ...fields };
     },
     setCondition: ({ status: value, message, ...condition }) => {
+      if (condition.type === "Ready" && isOfKubelet(kind))
+        throw new ConfigurationError(
+          `The kubelet sets the condition Ready of a ${kind.kind}; use another type of condition, and not runSteps.`,
+        );
       const word = typeof value === "string" ? value : value ? "True" : "False";
       updates.set(condition.type, {
         ...condition,

@@ -14,6 +14,7 @@ import type { ManifestFile } from "./read-files.ts";
 import {
   classFindings,
   clustersFor,
+  externalFindings,
   homelessFindings,
   hostFindings,
   isCephClass,
@@ -206,6 +207,7 @@ async function checkUnits(units: readonly Unit[], { resources, operator, hasAll 
       const amongOthers = [
         ...(isWhole ? homelessFindings(object, clusters) : []),
         ...(isWhole && cluster && wholeClusters.has(cluster) ? hostFindings(object, cluster) : []),
+        ...(isWhole && cluster && operator === "jackdaw" ? externalFindings(object, cluster) : []),
       ];
       for (const finding of [...found, ...amongOthers]) add(object, finding);
       gaps.push(...gapsOf(object, unit));

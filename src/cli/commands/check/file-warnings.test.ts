@@ -150,6 +150,20 @@ ${indented(parameters, 2)}
       ["ClassLacksParameter"],
     ],
     ["a pool beside no cluster", cluster() + pool("default"), ["NamespaceWithoutCluster"]],
+    [
+      "the chart's file system and store in an external cluster",
+      release("cephClusterSpec: { external: { enable: true } }"),
+      operator === "rook" ? [] : ["DaemonsOfExternalCluster", "DaemonsOfExternalCluster"],
+    ],
+    [
+      "a store with the gateways of an external cluster",
+      cluster("external: { enable: true }") +
+        object(
+          "CephObjectStore",
+          "gateway: { port: 80, externalRgwEndpoints: [{ ip: 192.0.2.1 }] }",
+        ),
+      [],
+    ],
     ["three copies on one node", cluster(oneNode) + pool(), ["TooFewNodes"]],
     ["three copies on its OSDs", `${cluster(oneNode)}${pool()}  failureDomain: osd\n`, []],
     [

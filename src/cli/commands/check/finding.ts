@@ -18,6 +18,7 @@ export type FileWarningCode =
   | "DriverNotInFiles"
   | "DriverWithoutSnapshots"
   | "NamespaceWithoutCluster"
+  | "DaemonsOfExternalCluster"
   | "TooFewNodes"
   | "NameRepeated";
 

@@ -101,6 +101,25 @@ export function homelessFindings(object: Written, clusters: readonly Written[]):
   return [warning("NamespaceWithoutCluster", "reference", "metadata.namespace", message)];
 }
 
+const kindsWithDaemons: readonly string[] = [
+  "CephFilesystem",
+  "CephFilesystemMirror",
+  "CephNFS",
+  "CephNVMeOFGateway",
+  "CephObjectStore",
+  "CephRBDMirror",
+];
+
+/** The warning for a whole object that needs daemons, if its CephCluster is external. */
+export function externalFindings(object: Written, cluster: Written): FieldFinding[] {
+  const kind = object.at("kind").text;
+  const usesOtherGateways = object.at("spec", "gateway", "externalRgwEndpoints").items.length > 0;
+  const needsDaemons = kindsWithDaemons.includes(kind) && !usesOtherGateways;
+  if (!needsDaemons || cluster.at("spec", "external", "enable").value !== true) return [];
+  const message = `CephCluster ${nameOf(cluster)} is external, and Jackdaw runs no daemons for an external cluster, so this ${kind} would never be Ready; run its daemons in the Ceph cluster that provides the storage`;
+  return [warning("DaemonsOfExternalCluster", "reference", "spec", message)];
+}
+
 /**
  * The warning for each pool that needs more hosts than its CephCluster lists. Both objects must be
  * whole. A running cluster may still have OSDs on nodes that have left the list, so there the

@@ -29,7 +29,7 @@ containerSecurityContext:
   runAsGroup: 2016
   capabilities: { drop: [ALL] }
 
-# Reconcile only CephClusters in the release's namespace.
+# Reconcile only CephClusters in the release's namespace, and the ObjectBucketClaims of any namespace for their stores.
 currentNamespaceOnly: false
 # ERROR, WARNING, INFO or DEBUG.
 logLevel: INFO

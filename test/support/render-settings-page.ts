@@ -20,7 +20,7 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
   ],
   "watch-namespace": [
     "all namespaces",
-    "reconcile objects in this namespace only. Before it creates a cluster, the operator still reads the CephClusters of other namespaces, to refuse a `dataDirHostPath` that is in use",
+    "reconcile objects in this namespace only, and the ObjectBucketClaims of any namespace whose store is in this one. The operator still reads the CephClusters of other namespaces, to avoid their folders and the ports of their mons",
   ],
   "current-namespace-only": [
     "`false`",

@@ -17,10 +17,10 @@ import {
 } from "../../ceph/commands/fs.ts";
 import { poolDetails } from "../../ceph/commands/pool.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
-import { volumesOf } from "../../csi/observe/volumes.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import { removePool } from "../../pools/remove-pool.ts";
 import { type Created, createdPools } from "../../reconcile/deletion/creation-time.ts";
+import { dependentVolumes } from "../../reconcile/deletion/dependent-volumes.ts";
 import { type Dependents, dependentObjects } from "../../reconcile/deletion/dependents.ts";
 import {
   deletionOf,
@@ -65,7 +65,7 @@ export async function filesystemDependents(world: World, act: Act): Promise<read
     outlives(object) &&
     !isForced(object) &&
     cluster.spec.cleanupPolicy?.allowUninstallWithVolumes !== true;
-  const volumes = waitsForVolumes ? await volumesOf(live, world, name) : [];
+  const volumes = waitsForVolumes ? await dependentVolumes(live, world, name) : [];
   const borrowers = isForced(object) ? [] : await strandedFilesystems(world, act);
   return [
     ...groups,

@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { rookScene } from "../../../test/support/rook-scene.ts";
-import { statusScene } from "../../../test/support/status-scene.ts";
+import { commandsOf, statusScene } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf } from "../../../test/support/store-objects.ts";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { ObjectBucketClaim as Claim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
@@ -32,6 +32,17 @@ test("a claim's warning counts as its tenant's, and a key cannot pose as one", a
   expect(problems.filter(({ severity }) => severity === "warning")).toMatchObject([
     { summary: expect.stringContaining("bucketVersioning has no effect"), isOfTenant: true },
   ]);
+});
+
+test("jackdaw status names the permission for a claim that the operator never sees", async () => {
+  const { world, kube, look } = await statusScene();
+  await kube.create(Claim, objectOf(Claim, "shop/one", { ...spec, storageClassName: "buckets" }));
+  const canI = expect.stringContaining("kubectl auth can-i list objectbucketclaims");
+  expect(commandsOf(await look())).not.toContainEqual(canI);
+
+  await world.clock.advance(200_000);
+
+  expect(commandsOf(await look())).toContainEqual(canI);
 });
 
 /** Creates a claim that only Rook's CRD admits. */

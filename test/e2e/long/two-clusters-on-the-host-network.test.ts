@@ -62,7 +62,8 @@ describe("two clusters on the host network of two nodes", () => {
   }, 600_000);
 
   test("the first one's mon gets its ports back in an update, and the second one's runs on", async () => {
-    const [before, other] = [await monPod(first), await monPod(second)];
+    const before = await monPod(first);
+    const other = await monPod(second);
 
     await patchCephCluster({ resources: { mon: { requests: { cpu: "11m" } } } });
 

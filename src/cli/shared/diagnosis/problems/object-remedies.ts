@@ -35,6 +35,7 @@ import { lostMs } from "./missed-daemons.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
 import { countPgs } from "./placement-groups.ts";
+import { unwatchedClaimRemedy } from "./unwatched-claims.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
 type Remedy = Pick<
@@ -90,6 +91,8 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
   if (state.isProgressing && !needsUser) {
     const cutOff = cutOffRemedy(seen, state);
     if (cutOff !== undefined) return cutOff;
+    const unwatched = unwatchedClaimRemedy(seen, state);
+    if (unwatched !== undefined) return unwatched;
     // the Deployments show the progress
     const stall = knowsDaemons(seen) ? stallOf(seen, state) : undefined;
     if (stall === undefined) return { severity: "progress", help: [helpToWait] };

@@ -126,6 +126,12 @@ const filesystems: readonly Remedy[] = [
     after: "ceph fs get myfs -f json",
     prints: /"refuse_standby_for_another_fs":false/,
   },
+  {
+    command: "ceph fs set myfs refuse_client_session false",
+    before: "ceph fs set myfs refuse_client_session true",
+    after: "ceph fs get myfs -f json",
+    prints: /"refuse_client_session":false/,
+  },
   { command: "ceph fs status", prints: /active\S* +myfs-/ },
   { command: "ceph mds metadata", prints: /"name": "myfs-a"/ },
   { command: "ceph tell mds.FILESYSTEM:0 damage ls", prints: /^\[\]$/m },

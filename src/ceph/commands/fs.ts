@@ -29,6 +29,8 @@ export interface MdsMap {
     /** False after `fs fail`: no MDS may serve it. */
     readonly joinable: boolean;
     readonly allow_standby_replay: boolean;
+    /** Whether its MDSs refuse new clients; absent if Ceph lacks the flag. */
+    readonly refuse_client_session?: boolean;
     /** Whether it takes no MDS that prefers another file system; absent if Ceph lacks the flag. */
     readonly refuse_standby_for_another_fs?: boolean;
   };
@@ -131,6 +133,12 @@ export function withoutMds({ filesystems }: FsMap): string[] {
  */
 export function wasServed({ in: ranks, failed, stopped, damaged }: MdsMap): boolean {
   return [ranks, failed, stopped, damaged].some((each) => each.length > 0);
+}
+
+/** `created` or `modified` in milliseconds since 1970; undefined if it is no time. */
+export function timeInMap(stamp: string): number | undefined {
+  const at = Date.parse(stamp.replace(/\+0000$/, "Z"));
+  return Number.isNaN(at) ? undefined : at;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type Filesystem, isServed, type MdsMap } from "../../ceph/commands/fs.ts";
+import { type Filesystem, isServed, type MdsInfo, type MdsMap } from "../../ceph/commands/fs.ts";
 import type { MdsView } from "./mds-view.ts";
 
 /** Settings of a file system that the operator manages. */
@@ -62,6 +62,16 @@ export function missingSettings(
       ? {}
       : { standby_count_wanted: wanted.standby_count_wanted }),
   };
+}
+
+/**
+ * Whether an MDS serves each rank, or creates it in a new file system. Otherwise a user may be
+ * repairing a rank, and more MDSs must not join.
+ */
+export function areRanksActive(map: MdsMap): boolean {
+  const serves = ({ state }: MdsInfo) => state === "up:active" || state === "up:creating";
+  const serving = Object.values(map.info).filter(serves);
+  return map.in.every((rank) => serving.some((mds) => mds.rank === rank));
 }
 
 /**

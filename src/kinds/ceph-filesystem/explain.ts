@@ -8,6 +8,7 @@ import {
 } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
+import { command, sayCommand } from "../../daemons/diagnosis/advice.ts";
 import { sayTroubles, type Trouble } from "../../daemons/diagnosis/trouble.ts";
 import { sayEndingPod } from "../../daemons/pod/stuck-pods.ts";
 import { type Dependents, sayAllDependents } from "../../reconcile/deletion/dependents.ts";
@@ -58,6 +59,7 @@ export type FilesystemFact =
       readonly value: string;
       readonly words: string;
     }
+  | { readonly type: "settingWaits"; readonly setting: string; readonly value: number | boolean }
   | { readonly type: "csiGroupLater"; readonly why: string }
   | { readonly type: "csiGroupRefused"; readonly words: string }
   /** Its pools have objects of files, although Ceph has no file system on them. */
@@ -104,7 +106,9 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
     case "damaged":
       return `File system ${name}: rank ${fact.ranks.join(", ")} is damaged, so no MDS can serve it; see ceph health detail for what is lost`;
     case "settingRefused":
-      return `Ceph refuses to set ${fact.setting} to ${fact.value}: ${fact.words}`;
+      return `Ceph refuses to set ${fact.setting} to ${fact.value}: ${fact.words}${sayConfirmation(name, fact)}`;
+    case "settingWaits":
+      return `the operator sets ${fact.setting} to ${fact.value} once all ranks are active`;
     case "csiGroupLater":
       return `Creating group ${csiGroup} of file system ${name}: ${fact.why}`;
     case "csiGroupRefused":
@@ -220,4 +224,14 @@ export function sayRanks(
       ? ["the other ranks and standby-replay MDSs return once all MDSs run the same Ceph version"]
       : []),
   ].join("; ");
+}
+
+/** Ceph wants a confirmation for max_mds while an MDS has a health warning. */
+function sayConfirmation(
+  name: string,
+  { setting, value }: { readonly setting: string; readonly value: string },
+): string {
+  if (setting !== "max_mds") return "";
+  const confirm = command`ceph fs set ${name} max_mds ${value} --yes-i-really-mean-it`;
+  return `; fix the warning, or run ${sayCommand(confirm)}`;
 }

@@ -277,7 +277,7 @@ describe("a CephFilesystem", () => {
     expect(await ready()).toMatchObject({ status: "True" });
   });
 
-  test("adds ranks, but stops none, while an MDS has a health warning", async () => {
+  test("adds ranks while it is new, but stops none, while an MDS has a health warning", async () => {
     world.ceph.setHealth("MDS_TRIM", {
       severity: "HEALTH_WARN",
       message: "1 MDSs behind on trimming",

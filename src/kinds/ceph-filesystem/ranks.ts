@@ -1,10 +1,13 @@
 import { nameOf, ranksOf, standbysOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import {
   type Filesystem,
+  filesystemIn,
+  fsDump,
   type MdsInfo,
   type MdsMap,
   setFilesystem,
   takenAway,
+  timeInMap,
 } from "../../ceph/commands/fs.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
 import {
@@ -16,7 +19,14 @@ import {
   waiting,
 } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
-import { type FilesystemSettings, hasSettled, missingSettings, wantedSettings } from "./decide.ts";
+import { mayConfirmRanks } from "./confirm-ranks.ts";
+import {
+  areRanksActive,
+  type FilesystemSettings,
+  hasSettled,
+  missingSettings,
+  wantedSettings,
+} from "./decide.ts";
 import { explainFilesystem, explainMissedLoans, sayRanks } from "./explain.ts";
 import { standbysIn, suspendsStandbyReplay } from "./loans.ts";
 import type { View, World } from "./observe.ts";
@@ -31,7 +41,10 @@ const settingNames = [
 ] as const satisfies readonly (keyof FilesystemSettings)[];
 
 interface RankInputs
-  extends Pick<View, "map" | "loans" | "versions" | "isOverrideUnreadable" | "isAsSeen"> {
+  extends Pick<
+    View,
+    "map" | "loans" | "versions" | "isOverrideUnreadable" | "isAsSeen" | "own" | "deployments"
+  > {
   /** The number of standbys that are away; the step of the MDSs reports them. */
   readonly away: number;
 }
@@ -48,7 +61,6 @@ export async function ensureRanks(
 ): Promise<Outcome> {
   const { map, loans, versions, away, isAsSeen } = inputs;
   const standbys = standbysIn(object, map).length;
-  const name = nameOf(object);
   const { mdsmap } = filesystem;
   // this check comes first, because setting max_mds would bring the file system back
   const taken = takenAway(mdsmap);
@@ -77,25 +89,8 @@ export async function ensureRanks(
   const progress = [sayRanks(object, mdsmap, standbys, versions), ...explainMissedLoans(loans)];
   if (Object.keys(missing).length > 0 && !(await isAsSeen()))
     return waiting(reason, progress.join("; "), recheck.change);
-  const refused: string[] = [];
-  for (const setting of settingNames) {
-    const value = missing[setting];
-    if (value === undefined) continue;
-    // fewer MDSs than in the spec do not help an MDS with a warning, and a warning must not block
-    // an update
-    const isSure =
-      setting === "max_mds" && (versions === "updating" || wanted.max_mds > mdsmap.max_mds);
-    const error = await failureOf(setFilesystem(ceph, name, setting, value, { isSure }), "EPERM");
-    if (error !== undefined)
-      refused.push(
-        explainFilesystem(object, {
-          type: "settingRefused",
-          setting,
-          value: String(value),
-          words: error.words,
-        }),
-      );
-  }
+  const isSure = mayConfirmRanks({ ...inputs, mdsmap, wanted: wanted.max_mds, now });
+  const obstacles = await applySettings(object, ceph, missing, { isSure });
   const isAsked =
     versions === "alike" &&
     mdsmap.in.length === ranksOf(object) &&
@@ -104,19 +99,62 @@ export async function ensureRanks(
     return done;
   return waiting(
     reason,
-    [...progress, ...refused].join("; "),
-    recheckDelay(changedAt(mdsmap), now),
+    [...progress, ...obstacles].join("; "),
+    recheckDelay(timeInMap(mdsmap.modified), now),
   );
+}
+
+/**
+ * Sets what is missing, and returns why a setting stays as it is. `isSure` confirms Ceph's warning
+ * for max_mds.
+ */
+async function applySettings(
+  object: World["object"],
+  ceph: Act["ceph"],
+  missing: Partial<FilesystemSettings>,
+  { isSure }: { readonly isSure: boolean },
+): Promise<string[]> {
+  const name = nameOf(object);
+  const obstacles: string[] = [];
+  for (const setting of settingNames) {
+    const value = missing[setting];
+    if (value === undefined) continue;
+    if (!(await maySetNow(ceph, name, setting, value))) {
+      obstacles.push(explainFilesystem(object, { type: "settingWaits", setting, value }));
+      continue;
+    }
+    const options = { isSure: isSure && setting === "max_mds" };
+    const error = await failureOf(setFilesystem(ceph, name, setting, value, options), "EPERM");
+    if (error === undefined) continue;
+    const refusal = { setting, value: String(value), words: error.words };
+    obstacles.push(explainFilesystem(object, { type: "settingRefused", ...refusal }));
+  }
+  return obstacles;
+}
+
+/**
+ * Whether a setting disturbs no repair. A user may have begun one since the start of the pass, so
+ * this reads the map again.
+ *
+ * 1. Any value of max_mds brings back a file system that a user has failed or taken down.
+ * 2. More ranks and standby-replay start MDSs on metadata that the user may not have checked yet.
+ */
+async function maySetNow(
+  ceph: Act["ceph"],
+  name: string,
+  setting: keyof FilesystemSettings,
+  value: number | boolean,
+): Promise<boolean> {
+  if (setting === "standby_count_wanted" || value === false) return true;
+  const mdsmap = filesystemIn(await fsDump(ceph), name)?.mdsmap;
+  if (mdsmap === undefined || takenAway(mdsmap) !== undefined) return false;
+  const addsMdss = value === true || value > mdsmap.max_mds;
+  return !addsMdss || areRanksActive(mdsmap);
 }
 
 function reasonToWait({ versions, loans }: RankInputs): FilesystemReason {
   if (versions !== "alike") return "UpdatingMDSs";
   return loans.length > 0 ? "MDSServesOtherFilesystem" : "ScalingMDSs";
-}
-
-function changedAt({ modified }: MdsMap): number | undefined {
-  const at = Date.parse(modified.replace(/\+0000$/, "Z"));
-  return Number.isNaN(at) ? undefined : at;
 }
 
 /** The MDSs with a rank, sorted by rank. */

@@ -21,8 +21,10 @@ export const filesystemReasons = {
     helps: "fix the problem in the message, if there is one",
   },
   ScalingMDSs: {
-    meaning: "Ceph is changing the number of ranks; a rank hands over all its work before it stops",
-    helps: "–",
+    meaning:
+      "Ceph is changing the number of ranks; a rank hands over all its work before it stops, and the operator adds one only while all ranks are active",
+    helps:
+      "if Ceph refuses because an MDS has a health warning, fix that, or run the command in the message",
   },
   MDSServesOtherFilesystem: {
     meaning:
@@ -58,6 +60,12 @@ export const filesystemReasons = {
     meaning:
       "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",
     helps: "bring it back with `ceph fs set <name> joinable true`, or `… down false`",
+  },
+  FilesystemRefusesClients: {
+    severity: "outage",
+    meaning:
+      "a user has set the flag `refuse_client_session`, so no client can mount the file system; the operator does not clear it",
+    helps: "when your repair is done, run `ceph fs set <name> refuse_client_session false`",
   },
   FilesystemDamaged: {
     severity: "outage",

@@ -5,8 +5,9 @@ import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
 import type { OwnStatus } from "../../reconcile/child-work.ts";
 import { blocked, done } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
-import type { Steps } from "../../reconcile/pass/steps.ts";
+import { isDone, type Steps } from "../../reconcile/pass/steps.ts";
 import { sayProblems } from "../../reconcile/status/say-problems.ts";
+import { checkClientSessions } from "./client-sessions.ts";
 import { ensureCsiGroup } from "./csi-group.ts";
 import { standbysIn } from "./loans.ts";
 import { ensureMdss } from "./mdss.ts";
@@ -56,7 +57,10 @@ export async function reconcileFilesystem(
   if (filesystem === undefined) return {};
   await run("ranks", () => ensureRanks(world, act, filesystem, { ...view, away: away.length }));
   await run("surplus mdss", () => removeSurplus(world, act, { ...view, filesystem }));
-  if (isServed(filesystem.mdsmap)) await run("csi group", () => ensureCsiGroup(world, act));
+  const sessions = await run("client sessions", async () => checkClientSessions(filesystem));
+  // the mgr mounts the file system to look for the group
+  if (isServed(filesystem.mdsmap) && isDone(sessions))
+    await run("csi group", () => ensureCsiGroup(world, act));
   const mirroring = await run("mirroring", () => ensureMirroring(world, act, filesystem));
   const token = (await ownTokenSecret(world, act, names.token(world.name)))?.metadata.name;
   // `jackdaw recover` compares this with the spec when the mons are lost

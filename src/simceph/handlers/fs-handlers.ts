@@ -276,6 +276,9 @@ function set(call: SimCall, filesystem: SimFilesystem, setting: string, value: s
     case "refuse_standby_for_another_fs":
       filesystem.refusesOthersStandbys = flagValue(call, "val");
       return;
+    case "refuse_client_session":
+      filesystem.refusesClients = flagValue(call, "val");
+      return;
     case "joinable":
       filesystem.joinable = flagValue(call, "val");
       return;
@@ -345,7 +348,7 @@ function mapOf(state: SimState, filesystem: SimFilesystem): unknown {
         allow_snaps: true,
         allow_multimds_snaps: true,
         allow_standby_replay: filesystem.allowStandbyReplay,
-        refuse_client_session: false,
+        refuse_client_session: filesystem.refusesClients ?? false,
         refuse_standby_for_another_fs: filesystem.refusesOthersStandbys ?? false,
       },
       created: stamp(filesystem.createdAt),

@@ -32,6 +32,8 @@ export interface SimFilesystem {
   joinable: boolean;
   /** `refuse_standby_for_another_fs`; absent if it was never set. */
   refusesOthersStandbys?: boolean;
+  /** `refuse_client_session`; absent if it was never set. */
+  refusesClients?: boolean;
   /** The existing ranks with the gid of their MDS; undefined for a failed rank. */
   readonly ranks: Map<number, number | undefined>;
   /** Stopped ranks. */

@@ -356,9 +356,16 @@ function ownRemedy(
     case "FilesystemFailed":
       return [
         advise(
-          "to bring it back",
+          "unless a repair is still under way, bring it back",
           command`ceph fs set ${name} down false`,
           command`ceph fs set ${name} joinable true`,
+        ),
+      ];
+    case "FilesystemRefusesClients":
+      return [
+        advise(
+          "when your repair is done",
+          command`ceph fs set ${name} refuse_client_session false`,
         ),
       ];
     case "NotReconciled":

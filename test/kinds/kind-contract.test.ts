@@ -163,7 +163,9 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
 
       const told = {
         reason: "NotReconciled",
-        message: `The label ${doNotReconcile} is set: the operator does not reconcile this object until the label is removed`,
+        message: expect.stringContaining(
+          `The label ${doNotReconcile} is set: the operator does not reconcile this object until the label is removed`,
+        ),
       };
       expect(await condition("Ready")).toMatchObject({ status: "Unknown", ...told });
       expect(await condition("Progressing")).toMatchObject({ status: "False", ...told });

@@ -47,7 +47,7 @@ describe("the label do-not-reconcile on a CephCluster", () => {
     await world.kube.delete(Deployment, { namespace, name: "rook-ceph-mgr-a" });
     await world.settle();
     expect((await world.cluster()).status?.message).toBe(
-      "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed",
+      "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed; its pools, file systems and other objects are still reconciled, unless they have the label too",
     );
     expect(await world.names(Deployment)).not.toContain("rook-ceph-mgr-a");
 
@@ -69,7 +69,7 @@ describe("the label do-not-reconcile on a CephCluster", () => {
     await world.settle();
 
     expect((await world.cluster()).status?.message).toMatch(
-      /does not reconcile this object until the label is removed; its deletion then continues$/,
+      /does not reconcile this object until the label is removed; its deletion then continues;/,
     );
     await world.kube.mergePatch(CephCluster, request, unlabelled);
     await world.settle();

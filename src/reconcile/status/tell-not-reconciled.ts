@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import type { Kind, KubeObject } from "../../kube/index.ts";
 import { type Condition, patchStatus, setCondition } from "../../runtime/index.ts";
@@ -16,11 +17,16 @@ type Conditioned = KubeObject & { status?: { conditions?: Condition[] | undefine
 
 /** The message for an object with the label do-not-reconcile; undefined without the label. */
 export function labelledNotToReconcile({
+  kind,
   metadata: { labels, deletionTimestamp },
 }: KubeObject): string | undefined {
   if (labels?.[doNotReconcileLabel] === undefined) return undefined;
   const waits = deletionTimestamp === undefined ? "" : "; its deletion then continues";
-  return `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}`;
+  const others =
+    kind === CephCluster.kind
+      ? "; its pools, file systems and other objects are still reconciled, unless they have the label too"
+      : "";
+  return `The label ${doNotReconcileLabel} is set: the operator does not reconcile this object until the label is removed${waits}${others}`;
 }
 
 /**

@@ -324,7 +324,7 @@ export const clusterCases: readonly WhyNotCase[] = [
     cause: "a CephCluster with the label do-not-reconcile",
     reason: "NotReconciled",
     message:
-      "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed",
+      "The label ceph.rook.io/do-not-reconcile is set: the operator does not reconcile this object until the label is removed; its pools, file systems and other objects are still reconciled, unless they have the label too",
     status: "Unknown",
     plant: (world) => {
       const set = (labels: Record<string, string>) => () =>

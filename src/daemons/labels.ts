@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { isLabelValue, type KubeObject } from "../kube/index.ts";
+import { type Deployment, isLabelValue, type KubeObject, type Stored } from "../kube/index.ts";
 import type { DaemonType } from "./daemon-type.ts";
 
 /** Labels of everything that belongs to one app of one cluster. */
@@ -10,6 +10,12 @@ export function appLabels(app: string, namespace: string): Record<string, string
 /** The value of an object's label `app`; undefined without the label. */
 export function appOf({ metadata }: KubeObject): string | undefined {
   return metadata.labels?.["app"];
+}
+
+/** `mon.a`; the Deployment's own name if it belongs to no daemon. */
+export function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): string {
+  const { ceph_daemon_type: type, ceph_daemon_id: id } = labels;
+  return type === undefined || id === undefined ? name : `${type}.${id}`;
 }
 
 /** Labels that select one daemon; they never change. */

@@ -6,6 +6,7 @@ import {
   type Stored,
 } from "../../kube/index.ts";
 import { named, selectedBy } from "../lookups.ts";
+import { putToSleep, type Sleep } from "../pod/asleep.ts";
 import { creationFailure, hasEnded, readySince, timeOf } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
 import { advise, command } from "./advice.ts";
@@ -50,6 +51,8 @@ export function deploymentTrouble(
   if (refused !== undefined) return creationTrouble(refused.message, refused.since);
   const scaled = scaledDown(deployment);
   if (scaled !== undefined) return scaleTrouble(deployment, scaled);
+  const sleep = putToSleep(deployment);
+  if (sleep !== undefined) return sleepTrouble(deployment, sleep);
   const recent = pods.filter((pod) => !hasRunAfter(deployment, pod));
   const here = recent.filter((pod) => pod.metadata.deletionTimestamp === undefined);
   const begun = here.filter((pod) => !hasEnded(pod));
@@ -71,6 +74,20 @@ export function hasRunAfter({ status }: Deployment, pod: Pod): boolean {
   if (!hasEnded(pod)) return false;
   const available = status?.conditions?.find(({ type }) => type === "Available");
   return (timeOf(available?.lastTransitionTime) ?? 0) - readySince(pod) > followsWithinMs;
+}
+
+function sleepTrouble(deployment: Stored<Deployment>, { manager, since }: Sleep): Trouble {
+  const by = manager === undefined ? "" : ` by ${manager}`;
+  return {
+    what: `was put to sleep${by}, so the operator leaves it alone`,
+    since,
+    help: [
+      advise(
+        "when your work is done, restore its command",
+        command`kubectl -n ${namespaceOf(deployment)} rollout undo deployment ${deployment.metadata.name}`,
+      ),
+    ],
+  };
 }
 
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {

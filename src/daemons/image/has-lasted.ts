@@ -1,4 +1,5 @@
 import type { Deployment, Pod } from "../../kube/index.ts";
+import { isAsleep } from "../pod/asleep.ts";
 import { isReady, isSettled, readySince } from "../pod/pods.ts";
 import { requestedImageOf } from "./requested-image.ts";
 
@@ -14,6 +15,7 @@ export function hasLasted(deployment: Deployment, pods: readonly Pod[], now: num
   const image = requestedImageOf(deployment);
   return (
     isSettled(deployment, false) &&
+    !isAsleep(deployment) &&
     pods.some(
       (pod) =>
         isReady(pod) && now - readySince(pod) > noticedAfterMs && requestedImageOf(pod) === image,

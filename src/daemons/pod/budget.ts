@@ -1,4 +1,5 @@
 import type { Deployment, Named, PodDisruptionBudget } from "../../kube/index.ts";
+import { isAsleep } from "./asleep.ts";
 import type { BuildContext } from "./context.ts";
 import { ownedBy } from "./metadata.ts";
 import { creationFailure } from "./pods.ts";
@@ -30,6 +31,22 @@ export function budgetOf(
       unhealthyPodEvictionPolicy: "AlwaysAllow",
     },
   };
+}
+
+/**
+ * The budget for daemons of which some may sleep. Kubernetes counts the ready Pod of a sleeping
+ * daemon as available, so the budget must keep one more Pod for each.
+ */
+export function keepingSleepers(
+  budget: PodDisruptionBudget,
+  deployments: readonly Deployment[],
+): PodDisruptionBudget {
+  const sleeping = deployments
+    .filter(isAsleep)
+    .reduce((sum, { status }) => sum + (status?.readyReplicas ?? 0), 0);
+  const { minAvailable } = budget.spec ?? {};
+  if (sleeping === 0 || typeof minAvailable !== "number") return budget;
+  return { ...budget, spec: { ...budget.spec, minAvailable: minAvailable + sleeping } };
 }
 
 /**

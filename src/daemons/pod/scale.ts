@@ -1,4 +1,4 @@
-import { type Deployment, ownerOfField } from "../../kube/index.ts";
+import { type Deployment, type Named, ownerOfField } from "../../kube/index.ts";
 import { fieldManager } from "../names.ts";
 
 /**
@@ -16,6 +16,20 @@ export type ScaledDown =
       readonly manager: string | undefined;
       readonly since: number | undefined;
     };
+
+/**
+ * The wanted Deployment without its number of Pods, if another client has scaled the found one to
+ * 0. The number returns once that client starts a Pod again.
+ */
+export function keepingUsersStop(
+  wanted: Named<Deployment>,
+  found: Deployment | undefined,
+): Named<Deployment> {
+  const isStopped = found !== undefined && scaledDown(found)?.by === "another";
+  if (!isStopped || !wanted.spec?.replicas) return wanted;
+  const { replicas: _replicas, ...spec } = wanted.spec;
+  return { ...wanted, spec };
+}
 
 /** Who scaled the Deployment to 0; undefined if it is not. */
 export function scaledDown(deployment: Deployment): ScaledDown | undefined {

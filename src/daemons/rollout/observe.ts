@@ -6,6 +6,7 @@ import { named } from "../lookups.ts";
 import { daemonRunsSince } from "../pod/daemon-container.ts";
 import { creationFailure, hasEnded, isReady, isRolling, isSettled } from "../pod/pods.ts";
 import { exceededLimits, quotaUse } from "../pod/quota-use.ts";
+import { keepingUsersStop } from "../pod/scale.ts";
 import { podInTheWay } from "../pod/stuck-pods.ts";
 import { keepingUsersSecurity } from "../pod/users-security.ts";
 import type { DaemonState } from "./decide.ts";
@@ -31,7 +32,7 @@ export function compared(
   deployments: readonly Stored<Deployment>[],
 ): BuiltDaemon {
   const [found] = named(deployments, built.metadata.name);
-  const wanted = keepingUsersSecurity(built, found);
+  const wanted = keepingUsersStop(keepingUsersSecurity(built, found), found);
   const lacks = lackOf(wanted, found);
   return {
     daemon,

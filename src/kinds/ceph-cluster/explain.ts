@@ -1,7 +1,9 @@
-import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import { daemonOf, doNotReconcileLabel } from "../../daemons/labels.ts";
+import { isAsleep } from "../../daemons/pod/asleep.ts";
 import type { UnsupportedDaemon, UnsupportedStorage } from "../../daemons/unsupported-daemons.ts";
 import type { TakeOverRefusal } from "../../reconcile/cluster/take-over-refusal.ts";
 import { sayAre, sayObjects } from "../../text.ts";
+import type { World } from "./pass/world.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
 /** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */
@@ -14,10 +16,16 @@ export function sayObsolete(fields: readonly string[]): string[] {
 }
 
 /** The daemons that a user excluded from reconciliation; empty without such daemons. */
-export function sayUnmanaged(unmanaged: ReadonlySet<string>): string[] {
-  const daemons = [...unmanaged].sort();
-  if (daemons.length === 0) return [];
-  return [`${sayAre(daemons)} not reconciled (label ${doNotReconcileLabel})`];
+export function sayUnmanaged({
+  unmanaged,
+  deployments,
+}: Pick<World, "unmanaged" | "deployments">): string[] {
+  if (unmanaged.size === 0) return [];
+  const sleeping = deployments.filter(isAsleep).map(daemonOf);
+  const labelled = [...unmanaged].filter((daemon) => !sleeping.includes(daemon));
+  const say = (daemons: readonly string[], why: string) =>
+    daemons.length === 0 ? [] : [`${sayAre(daemons.toSorted())} not reconciled (${why})`];
+  return [...say(labelled, `label ${doNotReconcileLabel}`), ...say(sleeping, "put to sleep")];
 }
 
 const storages: Readonly<Record<UnsupportedStorage, string>> = {

@@ -5,7 +5,8 @@ import { CephError, isCephError } from "../../ceph/ceph-error.ts";
 import { clusterStatus, daemonVersions } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { warningsAbout } from "../../daemons/diagnosis/warnings.ts";
-import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
+import { appOf, daemonOf } from "../../daemons/labels.ts";
+import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { endedByOwnContainer } from "../../daemons/pod/job-container.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { mayRunSince } from "../../daemons/pod/pods.ts";
@@ -60,9 +61,7 @@ export async function observe(
     mayRead ? deps.kube.list(Job, { namespace, labels }) : [],
     deps.kube.list(Node),
   ]);
-  const untouchable = deployments.filter(
-    (d) => d.metadata.labels?.[doNotReconcileLabel] !== undefined,
-  );
+  const untouchable = deployments.filter(isUnmanaged);
   const now = deps.clock.now();
   const seen: World = {
     now,
@@ -121,12 +120,6 @@ function applyExcept(
         : undefined;
     return asItIs === undefined ? apply(kind, object) : (asItIs as KubeObject as Stored<T>);
   };
-}
-
-/** `mon.a`; the Deployment's own name if it belongs to no daemon. */
-function daemonOf({ metadata: { labels = {}, name } }: Stored<Deployment>): string {
-  const { ceph_daemon_type: type, ceph_daemon_id: id } = labels;
-  return type === undefined || id === undefined ? name : `${type}.${id}`;
 }
 
 /**

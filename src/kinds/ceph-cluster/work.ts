@@ -88,7 +88,7 @@ export async function workOnCluster(
     additions: [
       ...(invalid === undefined ? [] : [invalid]),
       ...additions,
-      ...sayUnmanaged(seen.unmanaged),
+      ...sayUnmanaged(seen),
       ...sayHarmfulFields(seen),
     ],
     warnings,

@@ -29,7 +29,7 @@ export type StoreFact =
   | { readonly type: "optionsLeft"; readonly options: readonly string[] }
   | { readonly type: "noAnswer" | "unknownHost"; readonly url: string; readonly words: string }
   | { readonly type: "noAdminOps"; readonly url: string; readonly words: string }
-  | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" | "negativeInstances" }
+  | { readonly type: "noCertificate" | "noReadAffinity" | "noAdminApi" | "tooFewInstances" }
   | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
   | { readonly type: "rootInactive"; readonly zone: string }
   | { readonly type: "endingGateways"; readonly stuck?: EndingPod | undefined }
@@ -70,8 +70,8 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
       return `Waiting for object store ${name} to answer an S3 request at ${fact.url}: ${fact.words}`;
     case "unknownHost":
       return `The RGWs of ${name} take the host name in ${fact.url} for that of a bucket (${fact.words}); add it to the option rgw_dns_name, or remove that option and use spec.hosting.dnsNames`;
-    case "negativeInstances":
-      return `spec.gateway.instances is ${gatewayOf(store).instances}, which counts as 1; use a positive number`;
+    case "tooFewInstances":
+      return `spec.gateway.instances is ${gatewayOf(store).instances}, which counts as 1; use a positive number, and to stop all RGWs, scale their Deployment to 0`;
     case "poolsOfZone":
       return `${fact.fields.map((field) => `spec.${field}`).join(", ")}: without effect, because the CephObjectZone in spec.zone.name has the pools`;
     case "rootInactive":

@@ -9,6 +9,7 @@ import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { givenPool } from "../../api/shared/zone-pools.ts";
 import { refusalCode } from "../../ceph/gateway/gateway.ts";
 import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import { isAsleep } from "../../daemons/pod/asleep.ts";
 import { youngest } from "../../daemons/pod/pods.ts";
 import { type Deployment, Node, Service } from "../../kube/index.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
@@ -79,7 +80,7 @@ export async function reconcileStore(
     !isDone(await run("change of zone", () => checkMove(world, act, former)))
   )
     return status;
-  const isServing = (deployment?.status?.readyReplicas ?? 0) > 0;
+  const isServing = (deployment?.status?.readyReplicas ?? 0) > 0 && !isAsleep(deployment);
   const { found: answers } = await run("requests", async () => ({
     outcome: done,
     found: isServing ? await askGateways(world, act) : undefined,
@@ -258,7 +259,7 @@ function checkAnswers(
     facts.push({ type: "noCertificate" });
   if (readAffinity !== undefined && image !== undefined && image.version.major < 20)
     facts.push({ type: "noReadAffinity" });
-  if ((instances ?? 0) < 0) facts.push({ type: "negativeInstances" });
+  if ((instances ?? 1) < 1 && !isExternal(object)) facts.push({ type: "tooFewInstances" });
   const ownPools = (["metadataPool", "dataPool"] as const).filter(
     (field) => givenPool(object.spec[field]) !== undefined,
   );

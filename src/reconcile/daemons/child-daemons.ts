@@ -9,6 +9,7 @@ import { readKeyGenerations, withRecords } from "../../daemons/key-record.ts";
 import { dueRecords, type Rotation, rotationOf } from "../../daemons/key-rotation.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
+import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { ownerReference } from "../../daemons/pod/metadata.ts";
 import { usableSpec } from "../../daemons/usable-spec.ts";
@@ -79,7 +80,7 @@ export interface DaemonsSeen extends LaterImages {
   readonly pods: readonly Stored<Pod>[];
   /** The Deployments of the object's daemons, wanted or not. */
   readonly own: readonly Stored<Deployment>[];
-  /** Ids of those with the do-not-reconcile label. */
+  /** Ids of those that have the do-not-reconcile label, or that a user has put to sleep. */
   readonly unmanaged: ReadonlySet<string>;
   /** While true, no daemon that runs is restarted, and none gets a new key. */
   readonly isOverrideUnreadable: boolean;
@@ -141,11 +142,7 @@ export async function observeDaemons<T extends KubeObject>(
     deployments,
     pods,
     own,
-    unmanaged: new Set(
-      own.flatMap((each) =>
-        each.metadata.labels?.[doNotReconcileLabel] === undefined ? [] : (find(each)?.id ?? []),
-      ),
-    ),
+    unmanaged: new Set(own.filter(isUnmanaged).flatMap((each) => find(each)?.id ?? [])),
     isOverrideUnreadable: await isOverrideUnreadable(kube, cluster),
     isAsSeen: () => (compared ??= compare()),
   };

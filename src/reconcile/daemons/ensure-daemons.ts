@@ -20,6 +20,8 @@ import {
 } from "../../daemons/key-rotation.ts";
 import { keyTypeOf } from "../../daemons/key-type.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
+import { isAsleep, isUnmanaged } from "../../daemons/pod/asleep.ts";
+import { keepingSleepers } from "../../daemons/pod/budget.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons/pod/pods.ts";
@@ -115,6 +117,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
     const isBack =
       found !== undefined &&
       isSettled(found, false) &&
+      !isStoppedByUser(found) &&
       inCeph?.isListed !== false &&
       inCeph?.transition === undefined;
     const lagging = isRolling(found)
@@ -141,9 +144,12 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
     oldest,
     restartsFirst,
   });
-  const rejectedBudget = options.budget && (await ensureBudget(world, act, options.budget(seen)));
+  const rejectedBudget =
+    options.budget && (await ensureBudget(world, act, options.budget(seen), seen.own));
 
-  const awaited = managed.filter(
+  // the status names a daemon that a user has stopped, even if the operator leaves it alone
+  const reported = all.filter((each) => managed.includes(each) || isReportedAlone(each));
+  const awaited = reported.filter(
     ({ name }) => rollout.progress !== undefined || options.spare?.includes(name) !== true,
   );
   const open = awaited.filter(
@@ -171,6 +177,16 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
     "StepFailed",
     rejectedBudget,
   );
+}
+
+/** Whether a daemon sleeps, or is scaled to 0. */
+function isStoppedByUser(found: Deployment): boolean {
+  return found.spec?.replicas === 0 || isAsleep(found);
+}
+
+/** A daemon that is scaled to 0 for its maintenance twin must not be offered a start. */
+function isReportedAlone({ found }: DaemonView): boolean {
+  return found !== undefined && isUnmanaged(found) && isStoppedByUser(found);
 }
 
 /**
@@ -308,13 +324,16 @@ async function ensureBudget(
   { cluster, namespace, owner }: ChildWorld,
   { kube, apply }: Act,
   { name, wanted }: DaemonBudget,
+  deployments: readonly Deployment[],
 ): Promise<Troubled[]> {
   const isManaged = hasBudgets(
     cluster.spec.disruptionManagement?.managePodBudgets === true,
     await kube.list(Node),
   );
   if (isManaged && wanted !== undefined)
-    return attempt(`PodDisruptionBudget ${name}`, () => apply(PodDisruptionBudget, wanted));
+    return attempt(`PodDisruptionBudget ${name}`, () =>
+      apply(PodDisruptionBudget, keepingSleepers(wanted, deployments)),
+    );
   const found = await kube.get(PodDisruptionBudget, { namespace, name });
   if (found !== undefined && isOwnedBy(found, owner.uid))
     await deleteStored(kube, PodDisruptionBudget, found);

@@ -1,5 +1,6 @@
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
-import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import { appOf } from "../../daemons/labels.ts";
+import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { isOverdue } from "../../daemons/pod/stuck-pods.ts";
 import {
   Deployment,
@@ -31,8 +32,8 @@ type Daemons<T extends KubeObject> = Pick<ChildDaemons<T>, "type" | "plural" | "
 type Forget = (id: string) => Promise<void>;
 
 /**
- * Removes the daemons of an object that its spec no longer asks for, except those with the
- * do-not-reconcile label. Each loses its Service and Deployment first. Once its Pod is gone,
+ * Removes the daemons of an object that its spec no longer asks for, except those that it must
+ * leave alone. Each loses its Service and Deployment first. Once its Pod is gone,
  * `forget` runs, and it loses its key, and last its Secret: so a later pass finds what is left.
  */
 export async function removeSurplusDaemons<T extends KubeObject>(
@@ -42,8 +43,7 @@ export async function removeSurplusDaemons<T extends KubeObject>(
   forget?: Forget,
 ): Promise<StepOutcome<"RemovingDaemons">> {
   const unmanaged = world.deployments.filter(
-    ({ metadata: { labels = {} } }) =>
-      labels["app"] === daemons.type.app && labels[doNotReconcileLabel] !== undefined,
+    (each) => appOf(each) === daemons.type.app && isUnmanaged(each),
   );
   const kept = new Set([...daemons.ids(world.object), ...unmanaged.flatMap(idOf)]);
   const surplus = (await existingIds(world, act.kube, daemons)).filter((id) => !kept.has(id));

@@ -3,6 +3,7 @@ import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { imageFinder } from "../../daemons/image/daemon-images.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
+import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { isReturning } from "../../daemons/rollout/is-returning.ts";
 import { compared } from "../../daemons/rollout/observe.ts";
 import {
@@ -36,8 +37,7 @@ export async function restartsBefore(
   });
   const daemons = deployments.flatMap((found) => {
     const own = find(found);
-    const isLeft =
-      found.metadata.labels?.[doNotReconcileLabel] !== undefined || found.spec?.replicas === 0;
+    const isLeft = isUnmanaged(found) || found.spec?.replicas === 0;
     return own === undefined || isLeft
       ? []
       : [{ type: own.type, daemon: `${own.type}.${own.id}`, own, found }];

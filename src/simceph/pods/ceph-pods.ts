@@ -5,6 +5,7 @@ import { releaseName } from "../state/sim-state.ts";
 import { prepareClaim, rotatePassphrase } from "./claim-volumes.ts";
 import { cleanNode } from "./clean-node.ts";
 import { compareKey } from "./compare-key.ts";
+import { sleeps } from "./daemon-pods.ts";
 import { startFailure } from "./daemon-start.ts";
 import type { DaemonsAndMounts, DaemonView } from "./daemon-view.ts";
 import { exitLogs } from "./exit-logs.ts";
@@ -73,6 +74,8 @@ export function cephPods({
       };
     const hasExporter = Number.parseInt(version ?? "", 10) >= exportersSince;
     const daemon = /^rook-ceph-(mon|mgr|osd|mds)$/.exec(app)?.[1];
+    if (daemon !== undefined && sleeps(pod.spec?.containers[0]))
+      return { type: "serve", readyAfterMs: 0 };
     if (daemon !== undefined) {
       const monHost = valueIn(view, pod, "rook-ceph-config", "mon_host") ?? "";
       const conf =

@@ -84,7 +84,7 @@ function daemonPod(
     id,
     uid: pod.metadata.uid ?? "",
     name: pod.metadata.name ?? "",
-    ready: address !== undefined && pod.status?.phase !== "Failed" && runs,
+    ready: address !== undefined && pod.status?.phase !== "Failed" && runs && !sleeps(container),
     readySince: Date.parse(ready?.lastTransitionTime ?? "") || 0,
     hangs: pod.metadata.annotations?.[hangsAnnotation] !== undefined,
     fsid: flag(container, "--fsid"),
@@ -102,6 +102,11 @@ function daemonPod(
       return data === undefined ? undefined : Buffer.from(data, "base64").toString();
     },
   };
+}
+
+/** Whether a container runs `sleep` in the place of its daemon. */
+export function sleeps(container: Container | undefined): boolean {
+  return container?.command?.[0] === "sleep";
 }
 
 /** The CRUSH location that an OSD's container gives its daemon; empty if it gives none. */

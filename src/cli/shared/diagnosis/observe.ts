@@ -4,6 +4,7 @@ import type { Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
 import { warningsAbout } from "../../../daemons/diagnosis/warnings.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { names } from "../../../daemons/names.ts";
+import { isAsleep } from "../../../daemons/pod/asleep.ts";
 import { type Fence, readFences } from "../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes, operatorKinds } from "../../../kinds/index.ts";
 import {
@@ -299,9 +300,10 @@ async function listManaged(
   return objects?.map((object) => ({ definition, object }));
 }
 
-/** Whether fewer Pods are ready than the Deployment asks for, or none. */
-export function isUnready({ spec, status }: Deployment): boolean {
-  return (status?.readyReplicas ?? 0) < Math.max(spec?.replicas ?? 1, 1);
+/** Whether fewer Pods are ready than the Deployment asks for, or none, or they only sleep. */
+export function isUnready(deployment: Deployment): boolean {
+  const { spec, status } = deployment;
+  return (status?.readyReplicas ?? 0) < Math.max(spec?.replicas ?? 1, 1) || isAsleep(deployment);
 }
 
 /** Only the Pods of unready daemons are read: a thousand Pods take seconds. */

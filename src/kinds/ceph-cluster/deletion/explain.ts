@@ -62,7 +62,7 @@ export function explainObstacle(obstacle: CleanupObstacle): string {
     case "identityLost":
       return `Secret ${names.identity} is missing or damaged, so the cluster's devices cannot be identified; restore it from a backup, or remove cleanupPolicy.confirmation to keep the data`;
     case "unmanaged":
-      return `Deleting: the operator may not stop ${obstacle.daemons.join(", ")} because of the label ${doNotReconcileLabel}; remove the label to continue`;
+      return `Deleting: the operator may not stop ${obstacle.daemons.join(", ")} because of the label ${doNotReconcileLabel}, or a command that only waits; remove the label or restore the command to continue`;
     case "oldJob":
       return `Deleting: Job ${obstacle.job} of an earlier CephCluster must end first`;
     case "namespaceGoing":

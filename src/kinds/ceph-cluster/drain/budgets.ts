@@ -1,6 +1,7 @@
 import { rejectionTrouble } from "../../../daemons/diagnosis/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf } from "../../../daemons/labels.ts";
+import { isAsleep } from "../../../daemons/pod/asleep.ts";
 import { isExpectedByBudgets } from "../../../daemons/pod/budget.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { creationFailure, isReady } from "../../../daemons/pod/pods.ts";
@@ -66,8 +67,10 @@ export async function ensureBudgets(
   if (managePodBudgets && context.spec.mgr.count > 1) {
     const mgrs = ofApp(apps.mgr);
     const isOneRefused = mgrs.some((each) => creationFailure(each) !== undefined);
+    // Kubernetes counts the ready Pod of a sleeping mgr as available
+    const allowed = mgrs.some(isAsleep) ? 0 : 1;
     // before the first mgr there is nothing to protect
-    if (mgrs.length > 0) await apply(mgrBudget(context, isOneRefused ? 0 : 1));
+    if (mgrs.length > 0) await apply(mgrBudget(context, isOneRefused ? 0 : allowed));
   } else await remove(world, act, names.mgrBudget);
   return withRejections(done, "StepFailed", rejected);
 }

@@ -165,7 +165,7 @@ function wantedKeyrings(
       secret: names.mgrKeyring(id),
       entity: `mgr.${id}`,
       caps: mgrType.caps,
-      rotation: rotationOf("mgr", turns.mgrs),
+      rotation: rotationOf("mgr", turns.mgrs && !world.unmanaged.has(`mgr.${id}`)),
     })),
     ...(spec.crashCollector.disable
       ? []

@@ -7,7 +7,8 @@ import {
   keyRecordOf,
 } from "../../../daemons/key-record.ts";
 import { isDue } from "../../../daemons/key-rotation.ts";
-import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
+import { appOf } from "../../../daemons/labels.ts";
+import { isUnmanaged } from "../../../daemons/pod/asleep.ts";
 import type { Deployment } from "../../../kube/index.ts";
 import { apps } from "../pass/names.ts";
 import type { Versions } from "../pass/versions.ts";
@@ -17,10 +18,7 @@ import { isMonKeyDue } from "./rotate-identity.ts";
 /** The Deployments of an app that the operator changes. */
 export function managedOf({ deployments }: Pick<World, "deployments">, app: string): Deployment[] {
   return deployments.filter(
-    (each) =>
-      appOf(each) === app &&
-      each.metadata.labels?.[doNotReconcileLabel] === undefined &&
-      !isMaintenanceTwin(each.metadata.name),
+    (each) => appOf(each) === app && !isUnmanaged(each) && !isMaintenanceTwin(each.metadata.name),
   );
 }
 

@@ -9,6 +9,7 @@ import {
 } from "../../../daemons/diagnosis/trouble.ts";
 import { appOf, doNotReconcileLabel } from "../../../daemons/labels.ts";
 import { monIpAnnotation } from "../../../daemons/names.ts";
+import { isAsleep } from "../../../daemons/pod/asleep.ts";
 import { isReady, timeOfDay, youngest } from "../../../daemons/pod/pods.ts";
 import { sayMoving, sayProgress } from "../../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../../daemons/rollout/roll-out.ts";
@@ -428,8 +429,11 @@ function troubleOf(world: World, { views, quorum }: MonPlan, id: string): string
   const mon = views.find((each) => each.id === id);
   const pod = podOfMon(world.pods, id);
   const trouble = troubleOfPod(world, id);
+  const sleeps = world.deployments.some(
+    (each) => each.metadata.name === names.mon(id) && isAsleep(each),
+  );
   const left =
-    mon?.isUnmanaged === true && mon.out !== undefined
+    mon?.isUnmanaged === true && mon.out !== undefined && !sleeps
       ? `is not reconciled (label ${doNotReconcileLabel})`
       : undefined;
   const node = mon === undefined ? "" : whereOf(mon);

@@ -1,6 +1,8 @@
 import { inFile } from "../in-file.mjs";
 
 const ofOperators = "src/reconcile/cluster/other-operator.test.ts";
+const ofSleep = "src/daemons/pod/asleep.test.ts";
+const ofRepair = "src/kinds/ceph-filesystem/repair.test.ts";
 
 /** What keeps the operator away from the work of people and of other operators. */
 export const mutants = [
@@ -12,5 +14,26 @@ export const mutants = [
       "return undefined;",
     ],
     ["named-operator-yields", "the oldest mon decides", " || named === operatorNamespace", ""],
+  ]),
+  ...inFile("src/daemons/pod/asleep.ts", ofSleep, [
+    ["sleeping-osd-is-restored", "follows the status: osd-1", " || isAsleep(deployment)", ""],
+    ["restored-sleeper-stays", "if a backup has restored it", "[author, ", "["],
+  ]),
+  ...inFile("src/kinds/ceph-cluster/keys/step.ts", ofSleep, [
+    ["sleeping-mgr-gets-a-key", "keeps its key", " && !world.unmanaged.has(`mgr.${id}`)", ""],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem/ranks.ts", ofRepair, [
+    [
+      "ranks-undo-a-late-fail",
+      "in the middle of a pass",
+      "mdsmap === undefined || takenAway(mdsmap) !== undefined",
+      "mdsmap === undefined",
+    ],
+    [
+      "ranks-join-a-repair",
+      "until its rank is active",
+      "!addsMdss || areRanksActive(mdsmap)",
+      "true",
+    ],
   ]),
 ];

@@ -20,7 +20,10 @@ export async function removeWrongServices(act: Act, { views, objects }: MonPlan)
         yes: `it has the address ${otherService.address}, but the ${otherService.disprovedBy} has ${address} for mon ${id}`,
       },
       ownership: isUnmanaged
-        ? { no: `mon ${id} has the label ${doNotReconcileLabel}`, wayOut: "remove that label" }
+        ? {
+            no: `mon ${id} has the label ${doNotReconcileLabel}, or was put to sleep`,
+            wayOut: "remove that label, or restore its command",
+          }
         : { yes: "it has this mon's name and labels" },
       contents: nothing,
     });

@@ -64,6 +64,7 @@ function decideTrouble(
     case "addingCopies":
       return waiting("AddingCopies", message, recheck.slowWork);
     case "budgetOpen":
+    case "osdRestarts":
       return waiting("AddingCopies", message, recheck.settling);
     case "pgsInactive":
       return waiting("PlacementGroupsInactive", message, recheck.slowWork);

@@ -46,6 +46,8 @@ export function sayTrouble(
       return sayAddingCopies(trouble);
     case "budgetOpen":
       return `Pool ${pool} keeps min_size ${trouble.pool.min_size} instead of ${trouble.goal.minSize} until PodDisruptionBudget rook-ceph-osd allows no eviction, so that no drain stops its clients; a drain that has begun must end first`;
+    case "osdRestarts":
+      return `Pool ${pool} keeps min_size ${trouble.pool.min_size} instead of ${trouble.goal.minSize} while an OSD is being restarted`;
     case "pgsInactive":
       return `Pool ${pool}: ${sayPgs(trouble.pgs, " are inactive")}; check ceph osd tree for down OSDs`;
   }

@@ -40,10 +40,10 @@ export type PoolTrouble =
   /** The mgr does not say whether something is wrong with the PGs. */
   | { readonly type: "pgsUnknown" };
 
-/** A step to other sizes waits for copies, or until no drain may stop an OSD. */
+/** A step to other sizes waits for copies, or until no drain or roll-out stops an OSD. */
 export type SizeDelay =
   | ({ readonly type: "addingCopies" } & SizeProgress)
-  | { readonly type: "budgetOpen"; readonly goal: Sizes };
+  | { readonly type: "budgetOpen" | "osdRestarts"; readonly goal: Sizes };
 
 /** An action that Ceph rejected, with Ceph's error. */
 export interface RejectedAction {

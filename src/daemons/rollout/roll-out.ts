@@ -101,6 +101,11 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
    * Deployments of its type before it creates one or stops a daemon.
    */
   readonly asSeen?: () => Promise<boolean>;
+  /**
+   * Runs just before these running daemons are stopped, and keeps drains from evicting others
+   * meanwhile. False if an eviction has come first.
+   */
+  readonly excludeEvictions?: (batch: readonly BuiltDaemon[]) => Promise<boolean>;
   /** Runs just before a daemon's Deployment is created or changed. */
   readonly prepare?: (daemon: string) => Promise<void>;
   /** Runs just afterwards, while Kubernetes replaces the daemon's Pod. */
@@ -270,6 +275,9 @@ async function takeTurn<Own>(
     (await keepDeletedClaims(act, among(managed, change), unmoved))
   )
     return result();
+  const stopped = isDueForLast ? [] : among(managed, change);
+  if (stopped.length > 0 && (await options.excludeEvictions?.(stopped)) === false)
+    return result(justChanged(next));
   await apply(change);
   return result("held" in choice ? choice.held : undefined, change);
 }

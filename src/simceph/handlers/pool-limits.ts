@@ -1,4 +1,4 @@
-import { globalSetting, type SimState } from "../state/sim-state.ts";
+import { globalSetting, type SimPool, type SimState } from "../state/sim-state.ts";
 import { refuse, type SimCall } from "./sim-command.ts";
 
 /** Ceph's defaults for `mon_max_pool_pg_num` and `mon_max_pg_per_osd`. */
@@ -32,6 +32,24 @@ export function checkPgNum(
       call,
       "ERANGE",
       `pg_num ${pgNum} size ${size} for this pool would result in ${Math.floor(each)} cumulative PGs per OSD which exceeds the mon_max_pg_per_osd value of ${most}`,
+    );
+}
+
+/** Rejects a size with too many PGs for each OSD. Only pools with the same rule count. */
+export function checkLargerSize(call: SimCall, pool: SimPool, size: number): void {
+  const { state } = call;
+  const most = Number(globalSetting(state, "mon_max_pg_per_osd", ["mon"]) ?? mostOfOsd);
+  const copies = state.pools
+    .filter((each) => each.crush_rule === pool.crush_rule && each.pool !== pool.pool)
+    .reduce((sum, each) => sum + each.pg_num_target * each.size, pool.pg_num * size);
+  // despite its message, Ceph also counts the OSDs that are out
+  const osds = Math.max(3, state.osds.size);
+  const each = Math.floor(copies / osds);
+  if (each > most)
+    throw refuse(
+      call,
+      "ERANGE",
+      `pool id ${pool.pool} pg_num ${pool.pg_num} size ${size} for this pool would result in ${each} cumulative PGs per OSD (${copies} total PG replicas on ${osds} 'in' root OSDs by crush rule) which exceeds the mon_max_pg_per_osd value of ${most}`,
     );
 }
 

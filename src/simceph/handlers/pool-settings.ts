@@ -1,6 +1,6 @@
 import { smallestSize } from "../state/sim-pools.ts";
 import { globalSetting, type SimPool } from "../state/sim-state.ts";
-import { checkPgNum } from "./pool-limits.ts";
+import { checkLargerSize, checkPgNum } from "./pool-limits.ts";
 import { monVersion, refuse, type SimCall, text } from "./sim-command.ts";
 
 /** Settings that are stored as flags of the pool. */
@@ -150,6 +150,12 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
   const invalid = (why: string) => refuse(call, "EINVAL", why);
   const number = numberOf(value);
   const numeric = () => parseNumber(call, value);
+  if (["size", "min_size"].includes(name) && pool.flags_names.split(",").includes("nosizechange"))
+    throw refuse(
+      call,
+      "EPERM",
+      `pool ${name.replace("_", " ")} change is disabled; you must unset nosizechange flag for the pool first`,
+    );
   switch (name) {
     case "size":
       if (pool.type === 3)
@@ -159,6 +165,7 @@ function setField(call: SimCall, pool: SimPool, name: string, value: string): Si
         throw refuse(call, "EPERM", "configuring pool size as 1 is disabled by default.");
       if (number === 1 && call.command["yes_i_really_mean_it"] !== true)
         throw refuse(call, "EPERM", "WARNING: setting pool size 1 could lead to data loss");
+      if (number > pool.size) checkLargerSize(call, pool, number);
       return { ...pool, size: numeric(), min_size: smallestSize(call.state, number) };
     case "min_size":
       if (numeric() < 1 || number > pool.size)

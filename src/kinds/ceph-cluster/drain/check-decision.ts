@@ -1,11 +1,13 @@
 import { currentPgs } from "../../../ceph/commands/pg.ts";
 import { orUndefined, unansweredAgainMs } from "../../../ceph/or-undefined.ts";
+import { isAnyRestarting } from "../../../daemons/rollout/is-restarting.ts";
 import type { Act } from "../pass/act.ts";
+import { apps } from "../pass/names.ts";
 import type { World } from "../pass/world.ts";
+import { type RisingPool, risingPools } from "../storage/rising-pools.ts";
 import { type DrainFacts, type DrainRegime, decideDrain, mayAllowAny } from "./decide.ts";
 import { type PgHealth, pgHealthOf } from "./pg-health.ts";
 import type { OsdBudget } from "./plan-budgets.ts";
-import { type RisingPool, risingPools } from "./rising-pools.ts";
 import { msUntilReported } from "./unreported-change.ts";
 
 /** What the budgets are to allow, and why. */
@@ -22,7 +24,7 @@ const closed: Readonly<DrainRegime> = { type: "any", maxUnavailable: 0 };
 
 /**
  * Decides, and allows no eviction on an old report of PGs. A report is old if a pool is about to
- * get a higher `min_size`, or if pools or OSDs have just changed. The status may also have the
+ * get a higher `min_size`, if an OSD is being restarted, or if pools or OSDs have just changed. The status may also have the
  * report of a mgr that has ended, so the active mgr is asked before budgets allow more than they do.
  */
 export async function decideOnCurrentPgs(
@@ -37,6 +39,8 @@ export async function decideOnCurrentPgs(
   const rising = await risingPools(world, act);
   if (rising.length > 0) return { regime: closed, pgs: facts.pgs, rising };
   if (!allowsMore(regime, budgets)) return { regime, pgs: facts.pgs };
+  const ofOsds = { namespace: world.context.namespace, app: apps.osd, now: world.now };
+  if (await isAnyRestarting(act.live, ofOsds)) return { regime: closed, pgs: "settling" };
   const reportedInMs = await msUntilReported(act, world.now);
   if (reportedInMs > 0) return { regime: closed, pgs: facts.pgs, reportedInMs };
   const pgs = await askMgr(world, act);

@@ -5,11 +5,11 @@ import { plural, sayAre, sayObjects } from "../../../text.ts";
 import type { Closure } from "../pass/closure.ts";
 import { names } from "../pass/names.ts";
 import type { OsdStopRefusal } from "../storage/ask-to-stop-osds.ts";
+import type { RisingPool } from "../storage/rising-pools.ts";
 import { whyNotStop } from "../storage/why-not-stop.ts";
 import type { DrainRegime } from "./decide.ts";
 import type { ExhaustedBudget } from "./exhausted-budgets.ts";
 import type { OsdOutage } from "./osd-outages.ts";
-import type { RisingPool } from "./rising-pools.ts";
 
 /** The facts to report about a drain. */
 export interface DrainStory {
@@ -84,7 +84,7 @@ export function sayRising(rising: readonly RisingPool[] = []): string[] {
   ];
   const pools = `${plural(rising.length, "pool")} ${sayObjects(rising.map(({ pool }) => pool))}`;
   return [
-    `PodDisruptionBudget ${names.osdBudget} allows no eviction until min_size has risen in ${pools}; if that takes minutes, see the status of ${sayObjects(objects)}`,
+    `PodDisruptionBudget ${names.osdBudget} allows no eviction until min_size has risen in ${pools}; if that takes minutes, see the status of ${sayObjects(objects)}, or set the size back`,
   ];
 }
 

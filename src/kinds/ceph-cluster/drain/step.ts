@@ -26,7 +26,7 @@ import { askToStopOsds } from "../storage/ask-to-stop-osds.ts";
 import { blockingOsdBudget, osdBudget } from "./build.ts";
 import { type CheckedDecision, decideOnCurrentPgs } from "./check-decision.ts";
 import { type DrainRegime, drainedDomain, mayAllowAny, questionableRest } from "./decide.ts";
-import { exhaustedBudgets } from "./exhausted-budgets.ts";
+import { type ExhaustedBudget, exhaustedBudgets } from "./exhausted-budgets.ts";
 import { type DrainStory, explainDrain, sayExhausted, sayRising, sayUnclean } from "./explain.ts";
 import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
 import { isOnlyHostOfSite } from "./is-only-host-of-site.ts";
@@ -52,10 +52,11 @@ import {
  */
 export async function ensureOsdBudgets(world: World, act: Act): Promise<StepResult<never>> {
   const { outcome, remarks = [], additions = [] } = await followDrains(world, act);
-  const exhausted = exhaustedBudgets(
-    await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace }),
-    world,
-  );
+  const budgets = await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace });
+  // the additions name the pools for which the OSDs' budget is closed, although no copy is missing
+  const isExplained = ({ of, awaitsPods }: ExhaustedBudget) =>
+    of === "osd" && !awaitsPods && additions.length > 0;
+  const exhausted = exhaustedBudgets(budgets, world).filter((each) => !isExplained(each));
   if (outcome.state !== "waiting") {
     const isUncleanSaid = exhausted.some(
       ({ of, hostnames }) => of === "osd" && hostnames.length > 0,

@@ -23,6 +23,7 @@ import {
 import { recheck } from "../../../reconcile/pass/outcome.ts";
 import { withRejections } from "../../../reconcile/pass/with-rejections.ts";
 import type { Act } from "../pass/act.ts";
+import { closeBudgetForStop } from "../pass/close-budget.ts";
 import { apps, names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
 import { blocked, done, notYet, waiting } from "../pass/outcome.ts";
@@ -242,6 +243,8 @@ async function bringAbout(
       mayStop: async (daemon) =>
         holdOf(plan, daemon.slice("mon.".length)) ??
         (await askToStopMon(world, act, daemon, placed.length)),
+      excludeEvictions: (batch) =>
+        closeBudgetForStop(world, act, { name: names.monBudget, app: apps.mon }, batch),
     },
   );
   await changeMons(world, act, plan, placed, monFields(context));

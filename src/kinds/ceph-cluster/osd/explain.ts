@@ -146,6 +146,8 @@ export function sayOsdHold(hold: OsdHold): string {
       return "it is encrypted, and its new Pod may not get its passphrase";
     case "settling":
       return "PG states are still settling after the last restart";
+    case "minSizeRises":
+      return `pool ${hold.pool} gets a higher min_size first; if that takes minutes, see the status of its object`;
     case "unclean": {
       const count = hold.states.reduce((sum, state) => sum + state.count, 0);
       const which = hold.states

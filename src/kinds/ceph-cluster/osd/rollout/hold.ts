@@ -13,6 +13,8 @@ export type OsdHold =
   | { readonly type: "passphrase" }
   /** Ceph has not updated its PG states since the last change. */
   | { readonly type: "settling" }
+  /** A pool is about to need more copies. */
+  | { readonly type: "minSizeRises"; readonly pool: string }
   /** The number of PGs by state; `upgradeOSDRequiresHealthyPGs` is set. */
   | {
       readonly type: "unclean";

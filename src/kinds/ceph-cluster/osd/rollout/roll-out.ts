@@ -22,7 +22,9 @@ import {
   rejectionOf,
   type Stored,
 } from "../../../../kube/index.ts";
+import { recheck } from "../../../../reconcile/pass/outcome.ts";
 import type { Act } from "../../pass/act.ts";
+import { closeBudgetForStop } from "../../pass/close-budget.ts";
 import { apps, names } from "../../pass/names.ts";
 import type { DaemonInputs } from "../../pass/versions.ts";
 import type { World } from "../../pass/world.ts";
@@ -32,6 +34,7 @@ import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
 import { batchDomain, bucketOf } from "../../storage/batch-domain.ts";
 import { newestEpochBefore } from "../../storage/newest-epoch-before.ts";
 import { osdOfDeployment, type PlacedOsd, withNextKey } from "../../storage/placed-osd.ts";
+import { risingPools } from "../../storage/rising-pools.ts";
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
 import { fieldsOfOsd } from "../trouble.ts";
@@ -134,6 +137,8 @@ export async function rollOutOsds(
     },
     choose: (candidates, states) =>
       choose(world, act, { candidates, states, wanted, dump, lockedOut }),
+    excludeEvictions: (batch) =>
+      closeBudgetForStop(world, act, { name: names.osdBudget, app: apps.osd }, batch),
   });
   if (counts === undefined) return rollout;
   return {
@@ -211,6 +216,10 @@ async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoi
 
   const rest = lastReturn(world, [apps.osd]) + settleMs - world.now;
   if (rest > 0) return wait({ type: "settling" }, rest);
+  // Ceph's answer would be for the former min_size
+  const [rising] = await risingPools(world, act);
+  if (rising !== undefined)
+    return wait({ type: "minSizeRises", pool: rising.pool }, recheck.settling);
   const unclean = upgrade.needsCleanPgs ? uncleanPgs(world) : undefined;
   const choice: StopChoice<OsdHold> =
     unclean === undefined

@@ -11,10 +11,11 @@ import {
 } from "../../../api/ceph-object-store/ceph-object-store.ts";
 import type { CephObjectZone } from "../../../api/ceph-object-zone/ceph-object-zone.ts";
 import { poolProblems } from "../../../api/shared/pool-problems.ts";
-import type { PoolSpec } from "../../../api/shared/pool-spec.ts";
+import { type PoolSpec, sizeOf } from "../../../api/shared/pool-spec.ts";
 import { poolDetails } from "../../../ceph/commands/pool.ts";
 import type { KubeObject, Stored } from "../../../kube/index.ts";
 import { minSizeOption } from "../../../pools/look-at-copies.ts";
+import { willRefuseSize } from "../../../pools/refused-size.ts";
 import { changesSize, raisesMinSize } from "../../../pools/size-steps.ts";
 import { ageOf } from "../../../reconcile/older-of.ts";
 import { labelledNotToReconcile } from "../../../reconcile/status/tell-not-reconciled.ts";
@@ -29,7 +30,10 @@ export interface RisingPool {
   readonly object: KubeObject;
 }
 
-/** The pools whose specs ask for a higher `min_size` than they have, also through their `size`. */
+/**
+ * The pools whose specs ask for a higher `min_size` than they have, also through their `size`. A
+ * pool whose change Ceph refuses does not rise, so nothing may wait for it.
+ */
 export async function risingPools(world: World, act: Act): Promise<RisingPool[]> {
   const wanted = specsByPool(await objectsWithPools(world, act));
   if (wanted.size === 0) return [];
@@ -42,9 +46,14 @@ export async function risingPools(world: World, act: Act): Promise<RisingPool[]>
   });
   const isAnyResized = managed.some(({ pool, spec }) => changesSize(pool, spec));
   const option = isAnyResized ? await minSizeOption(act.ceph) : undefined;
-  return managed
-    .filter(({ pool, spec }) => raisesMinSize(pool, spec, option))
-    .map(({ pool, object }) => ({ pool: pool.pool_name, object }));
+  const rising: RisingPool[] = [];
+  for (const { pool, object, spec } of managed) {
+    if (!raisesMinSize(pool, spec, option)) continue;
+    const size = changesSize(pool, spec) ? sizeOf(spec) : pool.size;
+    if (!(await willRefuseSize(act.ceph, pool, size)))
+      rising.push({ pool: pool.pool_name, object });
+  }
+  return rising;
 }
 
 /** Of several objects for one pool, a CephBlockPool manages it, and then the oldest. */

@@ -35,6 +35,8 @@ const recentMs = 600_000;
  * the grace period is cut short.
  */
 const removalMs = 30_000;
+/** Milliseconds within which a back-off ends that follows a reboot: it starts again at 10 s. */
+const backOffAfterRebootMs = 60_000;
 /** Waiting reasons of a container that is starting normally. */
 const onItsWay: ReadonlySet<string | undefined> = new Set(["ContainerCreating", "PodInitializing"]);
 const imageReasons: ReadonlySet<string | undefined> = new Set([
@@ -165,8 +167,7 @@ function containerTrouble(
           : imageDetail(why.message, image),
       help: "correct the image, or give the node access to its registry; Kubernetes retries at least every 5 minutes",
     };
-  // after a reboot, the kubelet starts the container again, unless its Pod has ended for good
-  const awaitsRestart = isEndByReboot(ended) && pod.status?.phase !== "Failed";
+  const awaitsRestart = pod.status?.phase !== "Failed" && awaitsRestartAfterReboot(container, now);
   const endsNow =
     ended !== undefined && !awaitsRestart && !container.ready && endsAgain(container, now);
   if (endsNow && ended.reason === "OOMKilled")
@@ -206,6 +207,15 @@ function containerTrouble(
     detail: `${why.reason}${why.message ? `: ${why.message}` : ""}`,
     help: remedyFor(why.message) ?? "create the missing object",
   };
+}
+
+/** Whether a reboot has ended a container, and the kubelet is about to start it again. */
+function awaitsRestartAfterReboot({ state, lastState }: ContainerStatus, now: number): boolean {
+  const ended = state?.terminated ?? lastState?.terminated;
+  const backsOffTooLong =
+    state?.waiting?.reason === "CrashLoopBackOff" &&
+    now - (timeOf(ended?.finishedAt) ?? 0) > backOffAfterRebootMs;
+  return isEndByReboot(ended) && !backsOffTooLong;
 }
 
 /**

@@ -50,7 +50,7 @@ export function find({ message }: Row, said: string): Record<string, string> | u
       return isRepeated ? `\\k<${group}>` : `(?<${group}>${what})`;
     })
     .join("");
-  const found = new RegExp(`(?:^|[;:] |said: )${pattern}(?=$|;|\\.|,)`).exec(said);
+  const found = new RegExp(`(?:^|[;:.] |Also, |said: )${pattern}(?=$|;|\\.|,)`).exec(said);
   return found === null
     ? undefined
     : Object.fromEntries(Object.entries(found.groups ?? {}).map(([name, value]) => [name, value]));

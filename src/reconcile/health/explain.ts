@@ -23,7 +23,7 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
   const pools = `${plural(fault.pools.length, "pool")} ${sayObjects(fault.pools.map(visible))}`;
   const osds = sayObjects(fault.osds.map((id) => `osd.${id}`));
   const are = `${osds} ${plural(fault.osds.length, "is", "are")}`;
-  const bringBack = [advise(`bring back ${osds}`, command`ceph osd tree down`)];
+  const bringBack = [advise(`bring back ${osds}; to see the nodes`, command`ceph osd tree down`)];
   switch (fault.code) {
     case "paused":
       return {

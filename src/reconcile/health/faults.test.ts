@@ -54,7 +54,7 @@ test("a pool with one OSD down is degraded, and with two it is inactive, which c
   expect(
     healthFaults(await facts(), ["a", "fast"]).map((fault) => formatFault(fault, { spec: {} })),
   ).toEqual([
-    "Clients of pool a cannot read or write: 1 of 1 placement groups are inactive; bring back osd.0 and osd.1: ceph osd tree down",
+    "Clients of pool a cannot read or write: 1 of 1 placement groups are inactive; bring back osd.0 and osd.1; to see the nodes: ceph osd tree down",
     expect.stringContaining("Clients cannot write to pool fast: osd.3 is full"),
   ]);
 });

@@ -20,12 +20,12 @@ export const healthReasons = {
   OSDsFull: {
     severity: "outage",
     meaning:
-      "an OSD is full, and Ceph holds all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
+      "an OSD is full, and Ceph blocks all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
     helps: "add OSDs, or [get space back](../get-space-back.md)",
   },
   PoolQuotaReached: {
     severity: "outage",
-    meaning: "a pool has reached its quota, and Ceph holds all writes to it. Reads still work",
+    meaning: "a pool has reached its quota, and Ceph blocks all writes to it. Reads still work",
     helps: "raise `quotas` in the pool's spec, or [get space back](../get-space-back.md)",
   },
 } as const satisfies Meanings;

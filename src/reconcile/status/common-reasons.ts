@@ -142,7 +142,7 @@ export const commonEvents = {
     type: "Warning",
     meaning:
       "data or the access to it is in danger, whether or not the object is Ready; the status repeats the message after `warning:`",
-    helps: "follow the message soon, while the cause can still be mended",
+    helps: "do what the message says soon, before data or the access to it is lost",
   },
   NotYetSupported: {
     type: "Warning",

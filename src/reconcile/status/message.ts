@@ -28,6 +28,9 @@ export function cut(text: string): string {
 /** Joins findings, or a finding and its remedies. */
 export const joinFindings = (findings: readonly string[]): string => findings.join(separator);
 
+/** The clauses of a finding: what is wrong, and then its remedies. */
+export const splitClauses = (finding: string): string[] => finding.split(separator);
+
 /** The message with these findings and warnings. */
 export function formatMessage(findings: readonly string[], warnings: readonly string[]): string {
   const said = cut(withoutMark(joinFindings(findings)));
@@ -68,7 +71,7 @@ export function parseMessage(
 
 /** Splits the sentence about a fault into the fault itself and its remedies. */
 export function parseFault(sentence: string): { readonly what: string; readonly remedies: string } {
-  const [what = sentence, ...remedies] = sentence.split(separator);
+  const [what = sentence, ...remedies] = splitClauses(sentence);
   return { what, remedies: joinFindings(remedies) };
 }
 

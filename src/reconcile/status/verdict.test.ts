@@ -48,7 +48,7 @@ test("a harm comes first and replaces the messages of its reason, but the first 
   const harms = [{ reason: "Inactive", message: "clients wait" }];
   expect(verdictOf({ outcomes, harms }, words)).toMatchObject({
     reason: "Osds",
-    message: "clients wait; 1 of 3",
+    message: "clients wait. Also, 1 of 3",
   });
 });
 
@@ -78,12 +78,14 @@ test("the message omits the findings after the second that would make it longer 
   const outcomes = [a, b, c, d].map((message) => waiting("Osds", message));
 
   expect(verdictOf({ outcomes, additions: ["invalid"] }, words)).toMatchObject({
-    message: `${a}; ${b}; and 2 more, see kubectl describe; invalid`,
-    details: `${a}; ${b}; ${c}; ${d}; invalid`,
+    message: `${a}. Also, ${b}; and 2 more, see kubectl describe; invalid`,
+    details: [a, b, c, d, "invalid"].join(". Also, "),
   });
 });
 
 test("the second finding stays at any length, because it may have the remedy for the first", () => {
   const outcomes = [waiting("Drained", "node2 is cordoned"), waiting("Mons", "x".repeat(300))];
-  expect(verdictOf({ outcomes }, words).message).toBe(`node2 is cordoned; ${"x".repeat(300)}`);
+  expect(verdictOf({ outcomes }, words).message).toBe(
+    `node2 is cordoned. Also, ${"x".repeat(300)}`,
+  );
 });

@@ -2,6 +2,7 @@ import { redactMessage, summarizeSteps } from "../../runtime/index.ts";
 import { sayObjects } from "../../text.ts";
 import type { PassResult, Sentence } from "../pass/pass-result.ts";
 import { formatMessage, joinFindings } from "./message.ts";
+import { joinProblems } from "./sentences.ts";
 
 /** The summary of a pass for the conditions. */
 export interface Verdict {
@@ -51,19 +52,22 @@ type Progress = Omit<Verdict, "message" | "details"> & {
  */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
-  const join = (middle: readonly string[]) =>
-    redactMessage(formatMessage([...first, ...middle, ...last], result.warnings ?? []));
+  // readers find the remarks of a Ready object by the semicolons between them
+  const joinAll = state.isReady ? joinFindings : joinProblems;
+  const join = (middle: readonly string[], more: readonly string[] = []) => {
+    const shown = [...first, ...middle];
+    const findings = [...shown.slice(0, -1), joinFindings([...shown.slice(-1), ...more]), ...last];
+    return redactMessage(formatMessage([joinAll(findings)], result.warnings ?? []));
+  };
   const tooLong = further.findIndex(
     (_, index) => joinFindings([...first, ...further.slice(0, index + 1)]).length > usual,
   );
-  const message = join(
+  const message =
     tooLong === -1
-      ? further
-      : [
-          ...further.slice(0, tooLong),
+      ? join(further)
+      : join(further.slice(0, tooLong), [
           `and ${further.length - tooLong} more, see kubectl describe`,
-        ],
-  );
+        ]);
   return { ...state, message, details: join(further) };
 }
 

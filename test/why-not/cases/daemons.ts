@@ -37,7 +37,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a mon's node is cordoned, and its Pod gone",
     reason: "NodeDrained",
     message:
-      "node2 is cordoned: mon.<mon> is out of quorum; Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot be scheduled (since <time>): 0/3 nodes are available: 1 node(s) were unschedulable; kubectl uncordon node2; mon <mon> will be replaced at <time> unless it comes back",
+      "node2 is cordoned: mon.<mon> is out of quorum. Starting mons: 2 of 3 in quorum; mon <mon> on node2 cannot be scheduled (since <time>): 0/3 nodes are available: 1 node(s) were unschedulable; kubectl uncordon node2; mon <mon> will be replaced at <time> unless it comes back",
     plant: (world) => {
       const [pod] = podsOf(world, monB);
       const end = cordon(world, pod?.spec?.nodeName ?? "");
@@ -142,7 +142,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a daemon's Pod that is refused",
     reason: "StartingMons",
     message:
-      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own; mon <mon> will be replaced at <time> unless it comes back',
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own',
     plant: (world) => {
       const end = refusePods(
         world,

@@ -278,7 +278,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "a node in storage.nodes that is not ready",
       reason: "StartingMons",
       message:
-        "Starting OSDs: 2 of at least 3 up; <node> is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object",
+        "Adding a mon: 2 of 3 in quorum, 3 wanted; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object. Starting OSDs: 2 of at least 3 up; <node> is not ready (since <time>): Kubelet stopped posting node status",
     },
     {
       nodes: 4,

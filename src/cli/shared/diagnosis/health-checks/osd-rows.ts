@@ -42,7 +42,7 @@ export const osdRows: readonly Row[] = [
     meaning:
       "the data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere",
     remedy: (named) => [
-      advise("bring back their nodes and disks", command`ceph osd tree down`),
+      advise("bring back their nodes and disks; to list these OSDs", command`ceph osd tree down`),
       seeWhyDown(named, "CephCluster"),
       replaceOsd(named, "if a disk is lost"),
     ],
@@ -102,7 +102,7 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_FULL"],
     severity: "outage",
-    meaning: "Ceph holds all writes to the pools that use a full OSD",
+    meaning: "Ceph blocks all writes to the pools that use a full OSD",
     remedy: () => [
       addSpace,
       advise(
@@ -115,7 +115,7 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["POOL_FULL"],
     severity: "outage",
-    meaning: "Ceph holds all writes to a pool that has reached its quota, or has a full OSD",
+    meaning: "Ceph blocks all writes to a pool that has reached its quota, or has a full OSD",
     remedy: () => [raiseQuota],
     follows: ["osdsFull", "quotaReached"],
   },
@@ -144,7 +144,7 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["POOL_NEAR_FULL"],
     severity: "warning",
-    meaning: "a pool is close to its quota, at which Ceph holds all writes to it",
+    meaning: "a pool is close to its quota, at which Ceph blocks all writes to it",
     remedy: () => [raiseQuota],
     follows: ["quotaReached"],
   },

@@ -34,6 +34,11 @@ export function hasOwner({ metadata }: Pod): boolean {
   return metadata.ownerReferences?.some(({ controller }) => controller === true) === true;
 }
 
+/** Whether the Pod is stuck, and no longer counts for a Deployment or a budget. */
+export function isReleased(pod: Pod, seen: NodesSeen): boolean {
+  return isStuck(pod, seen) && !hasOwner(pod);
+}
+
 /**
  * Whether the operator may release the Pod of a daemon that has no data of its own. Two Pods must
  * never write to one volume, so a Pod with a PVC stays as it is.

@@ -193,3 +193,15 @@ describe("what keeps a daemon from running that Ceph does not report up", () => 
     expect(state?.trouble?.what).toBe(expected);
   });
 });
+
+test("a daemon whose Pod is being deleted is not back, whatever its Deployment and Ceph say", () => {
+  const isBackWith = (pods: Stored<Pod>[]) =>
+    statesOf(
+      { pods, now },
+      [{ daemon: "mon.a", wanted: deployment, found: deployment, lacks: "nothing" }],
+      { type: monType, serves: () => true },
+    )[0]?.isBack;
+
+  expect(isBackWith([pod(true, running)])).toBe(true);
+  expect(isBackWith([pod(true, running, { deletionTimestamp: ago(-30) })])).toBe(false);
+});

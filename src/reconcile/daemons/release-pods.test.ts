@@ -166,7 +166,7 @@ describe("a mon and an OSD on a dead node", () => {
     await run(world);
 
     expect(drain.isDone()).toBe(true);
-    expect(await ownersOn(world, "osd")).toEqual([true]);
+    expect([await ownersOn(world, "mon"), await ownersOn(world, "osd")]).toEqual([[false], [true]]);
   });
 
   test("with three nodes their Pods keep blocking, and the status names the node", async () => {

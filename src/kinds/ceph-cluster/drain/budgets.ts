@@ -5,6 +5,7 @@ import { isAsleep } from "../../../daemons/pod/asleep.ts";
 import { isExpectedByBudgets } from "../../../daemons/pod/budget.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { creationFailure, isReady } from "../../../daemons/pod/pods.ts";
+import { isAnyRestarting } from "../../../daemons/rollout/is-restarting.ts";
 import {
   type Deployment,
   deleteStored,
@@ -48,21 +49,7 @@ export async function ensureBudgets(
       });
   };
   if (managePodBudgets && Math.max(mons.length, context.spec.mon.count) > 2)
-    await apply(
-      monBudget(
-        context,
-        monAllowance({
-          ids: mons.map((mon) => mon.id),
-          externalIds: context.spec.mon.externalIds.filter(
-            (id) => !mons.some((mon) => mon.id === id),
-          ),
-          quorum: world.ceph?.status.quorum_names,
-          deployments: ofApp(apps.mon),
-          pods: world.pods.filter((pod) => appOf(pod) === apps.mon),
-          allowed: await allowedMons(world, act),
-        }),
-      ),
-    );
+    await apply(monBudget(context, await nextMonAllowance(world, act, mons)));
   else await remove(world, act, names.monBudget);
   if (managePodBudgets && context.spec.mgr.count > 1) {
     const mgrs = ofApp(apps.mgr);
@@ -73,6 +60,28 @@ export async function ensureBudgets(
     if (mgrs.length > 0) await apply(mgrBudget(context, isOneRefused ? 0 : allowed));
   } else await remove(world, act, names.mgrBudget);
   return withRejections(done, "StepFailed", rejected);
+}
+
+/** The roll-out closes the budget before it stops a mon. It opens once that mon has its new Pod. */
+async function nextMonAllowance(
+  world: World,
+  act: Act,
+  mons: readonly PlacedMon[],
+): Promise<number> {
+  const { namespace, spec } = world.context;
+  const allowed = await allowedMons(world, act);
+  const wanted = monAllowance({
+    ids: mons.map((mon) => mon.id),
+    externalIds: spec.mon.externalIds.filter((id) => !mons.some((mon) => mon.id === id)),
+    quorum: world.ceph?.status.quorum_names,
+    deployments: world.deployments.filter((each) => appOf(each) === apps.mon),
+    pods: world.pods.filter((pod) => appOf(pod) === apps.mon),
+    allowed,
+  });
+  if (allowed === undefined || wanted <= allowed) return wanted;
+  return (await isAnyRestarting(act.live, { namespace, app: apps.mon, now: world.now }))
+    ? allowed
+    : wanted;
 }
 
 /** How many mons the existing budget allows to be down; undefined if it contains no number. */

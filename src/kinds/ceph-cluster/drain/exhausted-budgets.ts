@@ -2,7 +2,7 @@ import { appOf } from "../../../daemons/labels.ts";
 import { selects } from "../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, unreadySince } from "../../../daemons/pod/pods.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
-import { hasOwner, isStuck } from "../../../daemons/pod/stuck-pods.ts";
+import { isReleased, isStuck } from "../../../daemons/pod/stuck-pods.ts";
 import type { Node, Pod, PodDisruptionBudget, Stored } from "../../../kube/index.ts";
 import { closureOf } from "../pass/closure.ts";
 import { apps } from "../pass/names.ts";
@@ -55,8 +55,7 @@ export function exhaustedBudgets(
       ? hostnameOf(node)
       : [];
   };
-  const isReleased = (pod: Pod) => isStuck(pod, { nodes, now }) && !hasOwner(pod);
-  const counted = pods.filter((pod) => !hasEnded(pod) && !isReleased(pod));
+  const counted = pods.filter((pod) => !hasEnded(pod) && !isReleased(pod, { nodes, now }));
   const sorted = budgets.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name));
   return sorted.flatMap(({ metadata, spec, status }): ExhaustedBudget[] => {
     if (

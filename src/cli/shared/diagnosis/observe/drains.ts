@@ -2,6 +2,7 @@
 
 import { selects } from "../../../../daemons/pod/label-selector.ts";
 import { hasEnded, isReady, unreadySince } from "../../../../daemons/pod/pods.ts";
+import { isReleased } from "../../../../daemons/pod/stuck-pods.ts";
 import {
   closedNodes,
   type ExhaustedBudget,
@@ -48,8 +49,9 @@ export async function observeDrains(
   if (budgets.every(({ status }) => status?.disruptionsAllowed !== 0)) return [];
   const pods =
     (await read(look, kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }))) ?? [];
-  const unready = pods.filter((pod) => !isReady(pod) && !hasEnded(pod));
   const now = look.clock.now();
+  const counted = pods.filter((pod) => !hasEnded(pod) && !isReleased(pod, { nodes, now }));
+  const unready = counted.filter((pod) => !isReady(pod));
   // every drain uses a budget up for a while, until the Pod runs elsewhere or the operator has made
   // room
   const lasts = ({ missing }: BlockedDrain) =>

@@ -5,6 +5,7 @@ import { isStretched } from "../../../../ceph/commands/pool.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { appOf } from "../../../../daemons/labels.ts";
 import { boundTo } from "../../../../daemons/pod/pods.ts";
+import { sayToEndPods } from "../../../../daemons/pod/stuck-pods.ts";
 import { apps, remedyForBudget } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../../kinds/index.ts";
 import type { Deployment, Pod, Stored } from "../../../../kube/index.ts";
@@ -41,6 +42,10 @@ function helpWith(
     return advise(words, { ...ask, args: [...ask.args, ...osds.filter((id) => /^\d+$/.test(id))] });
   }
   const hasAllMons = status !== undefined && status.quorum.length === status.monmap.num_mons;
+  if (of === "mon" && hasAllMons && drain.stuckOn !== undefined)
+    return advise(
+      `to go on with the drain, end the Pod of the former mon: ${sayToEndPods(drain.stuckOn)}`,
+    );
   if (
     of === "mon" &&
     hasAllMons &&

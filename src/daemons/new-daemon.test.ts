@@ -99,7 +99,7 @@ async function parrotWorld() {
     };
     const act = actOf(
       dependencies,
-      { object: cluster, cluster },
+      { object: cluster, cluster, deployments: [] },
       { kube: dependencies.kube, ceph, signal: new AbortController().signal },
     );
     const terms = {

@@ -14,10 +14,12 @@ import { inactiveSeconds, observeInactive } from "../reconcile/health/observe.ts
 import { done, recheckDelay, type StepOutcome } from "../reconcile/pass/outcome.ts";
 import type { Act } from "../reconcile/pass/pass.ts";
 import type { Sentence } from "../reconcile/pass/pass-result.ts";
+import type { DifferingSetting } from "../reconcile/status/undone-change.ts";
 import { ensureCreationOptions } from "./creation-options.ts";
 import { countDomains, isPlain, placesOf } from "./crush-places.ts";
 import { neededDomains, ruleOf, wantedPlaces } from "./crush-rules.ts";
 import { outcomeOfObstacle, outcomeOfTrouble } from "./decide-outcome.ts";
+import { differingSettings } from "./differing-settings.ts";
 import { sayLeftovers, sayLost, sayRemark } from "./explain.ts";
 import { leftoversOf } from "./leftovers.ts";
 import { lookAtCopies, minSizeToRestore } from "./look-at-copies.ts";
@@ -46,6 +48,8 @@ export interface PoolPass extends Pick<Act, "ceph" | "record"> {
   readonly creationOptions?: readonly ConfOption[];
   /** The object's last status shows that its pools existed. It decides only about an event. */
   readonly hadPools?: boolean;
+  /** Gets each setting of an existing pool that differs from the spec. */
+  readonly warnOfSetBack?: (setting: DifferingSetting) => void;
   /** Set in a stretch cluster. */
   readonly stretch?: Stretch | undefined;
 }
@@ -99,7 +103,8 @@ export async function ensurePool(
     return { ...absent, outcome, pool: view.pool, serves: view.pool !== undefined };
   }
   const stage = { isCreatingOsds: (await pass.awaitsOsds?.()) ?? false };
-  if (view.pool === undefined) {
+  const isNew = view.pool === undefined;
+  if (isNew) {
     if (pass.hadPools)
       pass.record({ type: "Warning", reason: "PoolLost", message: sayLost(wanted.name) });
     const creation = planCreation(view, wanted, pass.isForming);
@@ -119,6 +124,10 @@ export async function ensurePool(
     await setPool(ceph, wanted.name, "min_size", String(formerMinSize));
     return ensurePool(pass, wanted);
   }
+  // in a stretch cluster, Ceph itself changes the size, min_size and the rule
+  if (!isNew && stretch === undefined)
+    for (const setting of differingSettings(view, before, wanted.spec, plan.actions))
+      pass.warnOfSetBack?.(setting);
   const { actions, delay } = await limitToNextStep(pass, before, plan.actions);
   const rejected = await performAll(pass, before, actions);
   // the findings describe the state after the changes

@@ -6,6 +6,7 @@ import { hasEnded } from "../daemons/pod/pods.ts";
 import { type KubeReader, Pod } from "../kube/index.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import { wasReady } from "../reconcile/status/report.ts";
+import { warnOfSetBack } from "../reconcile/status/undone-change.ts";
 import { creationOptionsOf } from "./creation-options.ts";
 import type { PoolPass } from "./ensure-pool.ts";
 import { mayEvictOsds } from "./may-evict-osds.ts";
@@ -30,6 +31,7 @@ export function poolPassOf(world: ChildWorld, { ceph, kube, live, record }: Act)
     mayEvictOsds: () => mayEvictOsds(world, live),
     creationOptions: creationOptionsOf(cluster),
     hadPools: wasReady(object),
+    warnOfSetBack: (setting) => warnOfSetBack(object, { record }, setting),
   };
 }
 

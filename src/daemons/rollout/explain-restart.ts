@@ -1,8 +1,8 @@
 import type { FieldChange } from "../../kube/index.ts";
 import { keyIdAnnotation, keyRecordAnnotation } from "../key-record.ts";
 
-/** What a part of a Pod's template stands for, with its fields. The first that fits counts. */
-const causes: readonly (readonly [cause: string, fields: readonly string[]])[] = [
+/** The parts of a Pod's template, each with its fields. The first that fits counts. */
+const parts = [
   ["image", ["image"]],
   ["CephX key", [keyIdAnnotation, keyRecordAnnotation]],
   ["resources", ["resources"]],
@@ -14,23 +14,22 @@ const causes: readonly (readonly [cause: string, fields: readonly string[]])[] =
   ["network", ["hostNetwork", "dnsPolicy", "ports"]],
   ["labels", ["labels"]],
   ["annotations", ["annotations"]],
-];
+  ["Pod's settings", ["template"]],
+] as const;
 
-/** Whether the change of a Deployment replaces its Pods. */
-export const isOfTemplate = ({ path: [part, field] }: FieldChange): boolean =>
-  part === "spec" && field === "template";
+export type PodPart = (typeof parts)[number][0];
+
+/** The part of a daemon's Pod to which a changed field of its Deployment belongs. */
+export function partOf({ path }: FieldChange): PodPart {
+  const row = parts.find(([, fields]) => fields.some((field) => path.includes(field)));
+  return row?.[0] ?? "Pod's settings";
+}
 
 /** Why these changes of its Deployment restart a daemon; undefined if they do not. */
 export function explainRestart(changes: readonly FieldChange[]): string | undefined {
-  const found = new Set(changes.filter(isOfTemplate).map(causeOf));
-  if (found.size === 0) return undefined;
-  const inOrder = [...causes.map(([cause]) => cause), otherCause].filter((each) => found.has(each));
+  const ofTemplate = changes.filter(({ path }) => path[0] === "spec" && path[1] === "template");
+  const changed = new Set(ofTemplate.map(partOf));
+  const inOrder = parts.map(([part]) => part).filter((part) => changed.has(part));
+  if (inOrder.length === 0) return undefined;
   return `the daemon restarts for a change of its ${inOrder.join(", ")}`;
-}
-
-const otherCause = "Pod's settings";
-
-function causeOf({ path }: FieldChange): string {
-  const row = causes.find(([, fields]) => fields.some((field) => path.includes(field)));
-  return row?.[0] ?? otherCause;
 }

@@ -24,6 +24,7 @@ import { olderOf } from "../../reconcile/older-of.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
+import { warnOfSetBack } from "../../reconcile/status/undone-change.ts";
 import { clientSecret, secretType } from "./build.ts";
 import type { KeyTypeRefusal } from "./explain.ts";
 import { explainClient } from "./explain.ts";
@@ -145,7 +146,11 @@ async function ensureUser(
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
     return { outcome: done, found: { key, record }, remarks: otherKeyType(object, key) };
   }
-  if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) await authCaps(ceph, entity, caps);
+  if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) {
+    await authCaps(ceph, entity, caps);
+    const values = { found: sayCaps(found.caps), wanted: sayCaps(caps) };
+    warnOfSetBack(object, act, { setting: `the caps of ${entity}`, values, field: "caps" });
+  }
   if (!settings.isRotated)
     return {
       outcome: done,
@@ -226,4 +231,11 @@ export async function newKeyType(ceph: Ceph, asked: CephxKeyType | undefined): P
     return asked === "aes" ? { type: undefined } : { refused: { type: "tooOldForTypes" } };
   if (allowed.includes(asked)) return { type: asked };
   return { refused: { type: "notAccepted", asked, accepted: allowed } };
+}
+
+/** `mon: allow r; osd: allow rw` */
+function sayCaps(caps: Readonly<Record<string, string>> = {}): string {
+  return Object.entries(caps)
+    .map(([daemon, cap]) => `${daemon}: ${cap}`)
+    .join("; ");
 }

@@ -19,6 +19,7 @@ import {
   waiting,
 } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
+import { type DifferingSetting, warnOfSetBack } from "../../reconcile/status/undone-change.ts";
 import { mayConfirmRanks } from "./confirm-ranks.ts";
 import {
   areRanksActive,
@@ -55,7 +56,7 @@ interface RankInputs
  */
 export async function ensureRanks(
   { object, now }: Pick<World, "object" | "now">,
-  { ceph }: Pick<Act, "ceph">,
+  { ceph, record }: Pick<Act, "ceph" | "record">,
   filesystem: Filesystem,
   inputs: RankInputs,
 ): Promise<Outcome> {
@@ -91,6 +92,10 @@ export async function ensureRanks(
     return waiting(reason, progress.join("; "), recheck.change);
   const isSure = mayConfirmRanks({ ...inputs, mdsmap, wanted: wanted.max_mds, now });
   const obstacles = await applySettings(object, ceph, missing, { isSure });
+  // the operator itself changes these settings during an update
+  if (obstacles.length === 0 && versions === "alike")
+    for (const setting of differingSettings(object, missing, mdsmap, map))
+      warnOfSetBack(object, { record }, setting);
   const isAsked =
     versions === "alike" &&
     mdsmap.in.length === ranksOf(object) &&
@@ -150,6 +155,27 @@ async function maySetNow(
   if (mdsmap === undefined || takenAway(mdsmap) !== undefined) return false;
   const addsMdss = value === true || value > mdsmap.max_mds;
   return !addsMdss || areRanksActive(mdsmap);
+}
+
+/** The settings that somebody may have changed, with their fields in the spec. */
+function differingSettings(
+  object: World["object"],
+  { max_mds: ranks, allow_standby_replay: replays }: Partial<FilesystemSettings>,
+  mdsmap: MdsMap,
+  { filesystems }: RankInputs["map"],
+): DifferingSetting[] {
+  const differing = (setting: string, field: string, found: unknown, wanted: unknown) => ({
+    setting: `${setting} of file system ${nameOf(object)}`,
+    values: { found: String(found), wanted: String(wanted) },
+    field: `metadataServer.${field}`,
+  });
+  const settings: DifferingSetting[] = [];
+  if (ranks !== undefined)
+    settings.push(differing("max_mds", "activeCount", mdsmap.max_mds, ranks));
+  // beside another file system, the operator itself switches standby-replay off and on
+  if (replays !== undefined && filesystems.length === 1)
+    settings.push(differing("allow_standby_replay", "activeStandby", !replays, replays));
+  return settings;
 }
 
 function reasonToWait({ versions, loans }: RankInputs): FilesystemReason {

@@ -3,8 +3,9 @@ import {
   displayNameOf,
 } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { limitOf } from "../../api/shared/limit.ts";
-import { quotaOf } from "../../ceph/gateway/admin-ops.ts";
+import { isSameQuota, quotaOf, type RgwQuota } from "../../ceph/gateway/admin-ops.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
+import type { DifferingSetting } from "../../reconcile/status/undone-change.ts";
 import type { WantedUser } from "../../rgw/store-users.ts";
 
 /** The user that the spec describes. */
@@ -23,6 +24,24 @@ export function wantedUser(object: CephObjectStoreUser, accountId: string | unde
     accountId,
   };
 }
+
+/** The limits of an existing user that differ from the wanted ones. */
+export function differingLimits(wanted: WantedUser, user: RgwUser | undefined): DifferingSetting[] {
+  if (user === undefined) return [];
+  const { uid, opMask = user.op_mask, maxBuckets = user.max_buckets, quota } = wanted;
+  const differing: DifferingSetting[] = [];
+  const add = (limit: string, field: string, found: string, value: string) =>
+    differing.push({ setting: `${limit} of user ${uid}`, values: { found, wanted: value }, field });
+  if (opMask !== user.op_mask) add("the op mask", "opMask", user.op_mask, opMask);
+  if (maxBuckets !== user.max_buckets)
+    add("max_buckets", "quotas.maxBuckets", String(user.max_buckets), String(maxBuckets));
+  if (quota !== undefined && !isSameQuota(user.user_quota, quota))
+    add("the quota", "quotas", sayQuota(user.user_quota), sayQuota(quota));
+  return differing;
+}
+
+const sayQuota = ({ enabled, max_size, max_objects }: RgwQuota): string =>
+  enabled ? `max_size=${max_size},max_objects=${max_objects}` : "none";
 
 /** Fields whose capability has another name in RGW. */
 const capabilityTypes: Readonly<Record<string, string>> = {

@@ -37,6 +37,7 @@ import {
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconcile/pass/steps.ts";
 import { createSecretReader } from "../../reconcile/read-secrets.ts";
+import { warnOfSetBack } from "../../reconcile/status/undone-change.ts";
 import { findKeyRoute, type KeyRoute, setGivenKey } from "../../rgw/given-keys.ts";
 import { type ReachedStore, reachStore } from "../../rgw/in-store.ts";
 import { adoptionMark, explainHandOver, ownerMark } from "../../rgw/owner-mark.ts";
@@ -48,7 +49,7 @@ import {
   revokeReturningKeys,
   userSecret,
 } from "../../rgw/store-users.ts";
-import { capabilityChanges, wantedUser } from "./decide.ts";
+import { capabilityChanges, differingLimits, wantedUser } from "./decide.ts";
 import { explainStoreUser, type StoreUserFact } from "./explain.ts";
 import { observeUser, type SeenUser } from "./observe.ts";
 import type { StoreUserReason } from "./reasons.ts";
@@ -102,6 +103,7 @@ export async function reconcileStoreUser(
   const { found: user } = await run("user", () =>
     orRefused(async () => {
       const found = await ensureRgwUser(act.ceph, gateway, wanted, seen.user);
+      for (const limit of differingLimits(wanted, seen.user)) warnOfSetBack(object, act, limit);
       const isLockedOut =
         found !== undefined && keysOf(found).length > 0 && activeKeysOf(found).length === 0;
       return {

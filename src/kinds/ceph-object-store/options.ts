@@ -15,6 +15,7 @@ import { isStoredAs } from "../../ceph/stored-value.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { differingOption, warnOfSetBack } from "../../reconcile/status/undone-change.ts";
 import { explainStore } from "./explain.ts";
 import { defaultOptionsOf, normalized, protocolOptionsOf } from "./flags.ts";
 import type { SecretInputs } from "./inputs.ts";
@@ -48,7 +49,7 @@ export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promis
  */
 export async function ensureOptions(
   world: World,
-  { ceph }: Act,
+  { ceph, record }: Act,
   secrets: SecretInputs,
   major: number,
 ): Promise<StepResult<never, StoreReason>> {
@@ -56,11 +57,8 @@ export async function ensureOptions(
   const section = names.entity(nameOf(object));
   const fromSecrets = normalized(secrets.options);
   const ofCluster = optionsIn(cluster.spec, section);
-  const wanted = {
-    ...protocolOptionsOf(object, major),
-    ...normalized(gatewayOf(object).rgwConfig),
-    ...fromSecrets,
-  };
+  const inSpec = normalized(gatewayOf(object).rgwConfig);
+  const wanted = { ...protocolOptionsOf(object, major), ...inSpec, ...fromSecrets };
   const current = await ownOptions(world, ceph);
   const set = async ([name, value]: readonly [string, string]): Promise<string[]> => {
     const stored = current.find((each) => each.name === name)?.value;
@@ -76,6 +74,11 @@ export async function ensureOptions(
       "ENOENT",
       "EPERM",
     );
+    const isSetBack = stored !== undefined && name in inSpec && !(name in fromSecrets);
+    if (error === undefined && isSetBack) {
+      const option = differingOption({ section, name, value }, stored, "gateway.rgwConfig");
+      warnOfSetBack(object, { record }, option);
+    }
     if (error === undefined) return [];
     // Ceph's error may repeat the value
     return [

@@ -1,10 +1,12 @@
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
+import { named } from "../../daemons/lookups.ts";
 import { applier } from "../../daemons/names.ts";
+import { explainUndoneEdit, undoneEdit } from "../../daemons/rollout/undone-edit.ts";
 import {
   applyWhenDifferent,
-  type Deployment,
+  Deployment,
   type Kind,
   type KubeObject,
   type OwnerReference,
@@ -56,7 +58,7 @@ export interface Act
   readonly signal: AbortSignal;
   /** Use it only if the world shows that Ceph answers. */
   readonly ceph: Ceph;
-  /** Applies `object` if it differs. */
+  /** Applies `object` if it differs, and warns if that undoes an edit of a daemon's Deployment. */
   readonly apply: <T extends KubeObject>(kind: Kind<T>, object: T) => Promise<Stored<T>>;
   /**
    * Logs an event about the object, and records it, at once. It is for `gate`, and for acts that
@@ -75,7 +77,7 @@ export interface Act
 /** The `Act` of a pass over `object` in `cluster`; `kube` and `ceph` are its guarded clients. */
 export function actOf(
   deps: OperatorDependencies,
-  { object, cluster }: Pick<World, "object" | "cluster">,
+  { object, cluster, deployments }: Pick<World, "object" | "cluster" | "deployments">,
   { kube, ceph, signal }: Pick<Act, "kube" | "ceph" | "signal">,
 ): Act {
   const { live, log, random, hasCsi, inTurn } = deps;
@@ -83,6 +85,15 @@ export function actOf(
     // Kubernetes keeps an event for an hour, and refuses it in a namespace that is being deleted
     log[event.type === "Warning" ? "warn" : "info"](event.message, { event: event.reason });
     deps.events.record(object, event);
+  };
+  const warnOfUndoneEdit = (applied: Deployment): void => {
+    const { name, labels } = applied.metadata;
+    const [found] = name === undefined ? [] : named(deployments, name);
+    const edit = found && undoneEdit({ found, applied }, object, deps.clock.now());
+    if (found === undefined || edit === undefined) return;
+    const type = deps.daemonTypes.find(({ app }) => app === labels?.["app"]);
+    const message = explainUndoneEdit(found.metadata.name, edit, type);
+    record({ type: "Warning", reason: "ChangeUndone", message });
   };
   return {
     signal,
@@ -94,8 +105,9 @@ export function actOf(
     hasCsi,
     inTurn,
     apply: async (kind, wanted) => {
-      const { object } = await applyWhenDifferent(kube, kind, wanted, applier);
-      return object as Stored<typeof object>;
+      const { object: applied, changed } = await applyWhenDifferent(kube, kind, wanted, applier);
+      if (changed && kind.kind === Deployment.kind) warnOfUndoneEdit(applied);
+      return applied as Stored<typeof applied>;
     },
     record,
     pause: (ms) => deps.clock.sleep(ms, signal),

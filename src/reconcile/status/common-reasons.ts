@@ -138,6 +138,12 @@ export const commonEvents = {
       "the operator removes a quota or a timer in Ceph that the spec does not name; the message has its value",
     helps: "if you need the setting, add it to the spec",
   },
+  ChangeUndone: {
+    type: "Warning",
+    meaning:
+      "somebody has changed a setting in Ceph or a daemon's Deployment, and the operator [sets it back](../operate/read-the-log.md#warnings-about-undone-changes) to the spec",
+    helps: "to keep the change, set the field of the spec that the message names",
+  },
   AtRisk: {
     type: "Warning",
     meaning:

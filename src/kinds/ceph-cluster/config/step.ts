@@ -1,3 +1,4 @@
+import { optionsIn } from "../../../api/ceph-cluster/ceph-options.ts";
 import { overriddenByMclock } from "../../../api/ceph-cluster/overridden-by-mclock.ts";
 import type { Ceph } from "../../../ceph/ceph.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
@@ -16,6 +17,7 @@ import { specForClients } from "../../../daemons/msgr2-only.ts";
 import { names } from "../../../daemons/names.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ConfigMap, Secret } from "../../../kube/index.ts";
+import { differingOption, warnOfSetBack } from "../../../reconcile/status/undone-change.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import type { Act } from "../pass/act.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -81,6 +83,8 @@ export async function ensureConfig(
   // in parallel, because all of them wait for the same Paxos round of the mons
   const answers = await Promise.all(now.map((option) => refusal(act.ceph, option)));
   const refused = answers.filter((answer) => answer !== undefined);
+  const accepted = now.filter((_option, index) => answers[index] === undefined);
+  warnOfOptionsSetBack(world, act, accepted, current);
   for (const timer of defaults.outgrown)
     act.record({ type: "Warning", reason: "SettingRemoved", message: sayOutgrown(timer) });
   const needless = [
@@ -104,6 +108,22 @@ export async function ensureConfig(
       ...sayLeftovers(keptOptions(requested, current)),
     ],
   };
+}
+
+/** Warns of those options of `cephConfig` among `set` that had another value in `before`. */
+function warnOfOptionsSetBack(
+  { object, context }: World,
+  act: Act,
+  set: readonly WantedOption[],
+  before: readonly ConfigSetting[],
+): void {
+  for (const option of set) {
+    const { section, name, value } = option;
+    const found = before.find((each) => settingOwner(each) === section && each.name === name);
+    const isInSpec = optionsIn(context.spec, section).get(name) === value;
+    if (found !== undefined && isInSpec)
+      warnOfSetBack(object, act, differingOption(option, found.value, "cephConfig"));
+  }
 }
 
 /** Whether OSDs would read the option that could not be set. */

@@ -17,6 +17,7 @@ import {
 import { failureOf } from "../../../ceph/or-undefined.ts";
 import { createOnce, Secret, secretText } from "../../../kube/index.ts";
 import { recheck } from "../../../reconcile/pass/outcome.ts";
+import { type DifferingSetting, warnOfSetBack } from "../../../reconcile/status/undone-change.ts";
 import type { Act } from "../pass/act.ts";
 import { names } from "../pass/names.ts";
 import type { StepResult } from "../pass/outcome.ts";
@@ -65,10 +66,14 @@ export async function ensureModules(
   );
   const refused: RefusedModule[] = [];
   for (const [name, on] of wanted) {
-    if (on && !enabled.has(name))
-      refused.push(...(await enable(connection, modules.disabled_modules, name)));
-    else if (!on && modules.enabled_modules.includes(name))
+    if (on && !enabled.has(name)) {
+      const lacking = await enable(connection, modules.disabled_modules, name);
+      refused.push(...lacking);
+      if (lacking.length === 0) warnOfSetBack(world.object, act, differingModule(name, true));
+    } else if (!on && modules.enabled_modules.includes(name)) {
       await disableMgrModule(connection, name);
+      if (!isUnusableModule(name)) warnOfSetBack(world.object, act, differingModule(name, false));
+    }
   }
   // a module with a service URL exists; the dashboard has its own check
   const doubtful = [...wanted].flatMap(([name, on]) =>
@@ -100,6 +105,19 @@ export async function ensureModules(
       ...certificate.remarks,
       ...(ofDashboard.remarks ?? []),
     ],
+  };
+}
+
+const moduleFields: ReadonlyMap<string, string> = new Map([
+  ["prometheus", "monitoring.metricsDisabled"],
+  ["dashboard", "dashboard.enabled"],
+]);
+
+function differingModule(name: string, isWanted: boolean): DifferingSetting {
+  return {
+    setting: `the mgr module ${name}`,
+    values: isWanted ? { found: "off", wanted: "on" } : { found: "on", wanted: "off" },
+    field: moduleFields.get(name) ?? "mgr.modules",
   };
 }
 

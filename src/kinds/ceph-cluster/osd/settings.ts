@@ -8,6 +8,7 @@ import {
   setOsdRatio,
   setPrimaryAffinity,
 } from "../../../ceph/commands/osd.ts";
+import { warnOfSetBack } from "../../../reconcile/status/undone-change.ts";
 import type { Act } from "../pass/act.ts";
 import { type SpecLeftover, sayLeftovers } from "../pass/say-leftovers.ts";
 import type { World } from "../pass/world.ts";
@@ -90,13 +91,18 @@ function conflictsOf(wanted: readonly Ratio[], limit: number): RatioConflict[] {
  * Sets the usage ratios that the spec requests: all of them, or none if they would be out of order
  * with Ceph's own.
  */
-export async function ensureRatios(world: World, { ceph }: Act, dump: OsdMap): Promise<void> {
+export async function ensureRatios(world: World, act: Act, dump: OsdMap): Promise<void> {
   const wanted = wantedRatios(world, dump);
   if (conflictsOf(wanted, failsafeOf(world)).length > 0) return;
   // in this order they are also in order after each command
   const raised = wanted.filter(({ value, now }) => isAbove(value, now));
   const lowered = wanted.filter(({ value, now }) => isAbove(now, value)).reverse();
-  for (const { name, value } of [...raised, ...lowered]) await setOsdRatio(ceph, name, value);
+  for (const { name, value, now, field } of [...raised, ...lowered]) {
+    await setOsdRatio(act.ceph, name, value);
+    // Ceph keeps a ratio as a float, which has more digits than the user gave
+    const values = { found: String(Number(now.toFixed(4))), wanted: String(value) };
+    warnOfSetBack(world.object, act, { setting: `the ${name} ratio`, values, field });
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 // The operator loads this file, and with it zod, only for a claim that has a document in JSON.
 import { z } from "zod";
 import type { SpecProblem } from "../shared/spec-problem.ts";
+import { instantOf } from "./lifecycle-date.ts";
 
 /**
  * An object with only these keys, in any letter case, as Rook reads them. A key with the value null
@@ -49,6 +50,15 @@ const text = z.string("it must be a text");
 // RGW shows a larger number as it was given, but cuts it to 32 bits: 4294967297 days are one day
 const days = wholeNumber(2 ** 31 - 1);
 const bytes = wholeNumber(Number.MAX_SAFE_INTEGER);
+const dayMs = 24 * 60 * 60 * 1000;
+// RGW takes only midnight in UTC, and refuses an offset, even +00:00
+const date = z
+  .string("it must be a text")
+  .refine(
+    (given) => instantOf(given) % dayMs === 0,
+    "it must be a date, or midnight in UTC, such as 2030-01-01 or 2030-01-01T00:00:00Z",
+  )
+  .transform((given) => new Date(instantOf(given)).toISOString().replace(".000Z", "Z"));
 const tags = listOrOne(knownKeys({ Key: text, Value: text.default("") }));
 
 const conditions = {
@@ -63,7 +73,7 @@ const conditions = {
 } as const;
 const versions = { NoncurrentDays: days, NewerNoncurrentVersions: days.optional() } as const;
 const transitions = listOrOne(
-  knownKeys({ Days: days.optional(), Date: text.optional(), StorageClass: text }),
+  knownKeys({ Days: days.optional(), Date: date.optional(), StorageClass: text }),
 );
 const versionTransitions = listOrOne(knownKeys({ ...versions, StorageClass: text }));
 
@@ -74,7 +84,7 @@ const rule = knownKeys({
   Filter: knownKeys({ ...conditions, And: knownKeys(conditions).optional() }).optional(),
   Expiration: knownKeys({
     Days: days.optional(),
-    Date: text.optional(),
+    Date: date.optional(),
     ExpiredObjectDeleteMarker: z
       .literal([true, false, "true", "false"], "it must be true or false")
       .optional(),

@@ -22,7 +22,18 @@ export interface RgwBucket {
   /**
    * By category: `rgw.main` has the objects, and `rgw.multimeta` the uploads that are not complete.
    */
-  readonly usage: Readonly<Record<string, { readonly num_objects: number }>>;
+  readonly usage: Readonly<Record<string, RgwUsage>>;
+}
+
+interface RgwUsage {
+  readonly num_objects: number;
+  /** Bytes, with each object rounded up to 4 KiB. */
+  readonly size_actual?: number;
+}
+
+/** The bytes that RGW counts against a quota, with those of the uploads that are not complete. */
+export function bytesIn({ usage }: RgwBucket): number {
+  return Object.values(usage).reduce((sum, { size_actual = 0 }) => sum + size_actual, 0);
 }
 
 /** The number of a bucket's objects, with old versions and the uploads that are not complete. */

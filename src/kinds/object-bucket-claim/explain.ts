@@ -1,5 +1,6 @@
 import type { ClaimField } from "../../api/object-bucket-claim/claim-config.ts";
 import { visible } from "../../ceph/quote.ts";
+import { nearlyFull, type TightLimit } from "./quota.ts";
 
 /**
  * Facts to report about an ObjectBucketClaim. They name nothing of other namespaces, which the
@@ -46,6 +47,7 @@ export type ClaimFact =
   | { readonly type: "ruleChanged"; readonly rule: string; readonly lost: readonly string[] }
   /** RGW has other lifecycle rules than the claim, which keep objects longer. */
   | { readonly type: "keptLonger"; readonly bucket: string }
+  | ({ readonly type: "tightLimit"; readonly bucket: string } & TightLimit)
   /** Fields of `additionalConfig` that would change what belongs to others. */
   | {
       readonly type: "notOwn";
@@ -112,6 +114,8 @@ export function explainClaim(fact: ClaimFact): string {
       return `Rule ${fact.rule} of spec.additionalConfig.bucketLifecycle stays disabled, because this RGW does not keep its ${fact.lost.join(", ") || "meaning"}, and the rule could hit other objects than intended; change the rule, or update Ceph`;
     case "keptLonger":
       return `bucket ${fact.bucket} has lifecycle rules that keep objects longer than spec.additionalConfig.bucketLifecycle, so the operator leaves them; write those rules into the claim, or edit that key in any way to let its rules delete the objects`;
+    case "tightLimit":
+      return explainTightLimit(fact.bucket, fact);
     case "notAllowed":
       return `spec.additionalConfig.${fact.field} has no effect, because the operator does not allow it; remove it, or add it to the setting ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS`;
     case "misspelled":
@@ -119,4 +123,13 @@ export function explainClaim(fact: ClaimFact): string {
     case "notOwn":
       return `${fact.fields.join(", ")} in additionalConfig: without effect, because the ${fact.what} does not belong to this claim`;
   }
+}
+
+/** The message has no figure of the use, because each change of it would be a new event. */
+function explainTightLimit(bucket: string, { field, limit, isReached }: TightLimit): string {
+  const quota = `spec.additionalConfig.${field} (${visible(limit)})`;
+  const state = isReached
+    ? `has reached ${quota}, so RGW refuses uploads`
+    : `uses at least ${nearlyFull * 100}% of ${quota}, and RGW refuses each upload that does not fit`;
+  return `bucket ${bucket} ${state} with QuotaExceeded; raise that limit, or delete objects, old versions or incomplete uploads`;
 }

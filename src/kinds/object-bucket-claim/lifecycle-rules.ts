@@ -1,5 +1,6 @@
 // Compares lifecycle rules by what they do.
 
+import { instantOf } from "../../api/object-bucket-claim/lifecycle-date.ts";
 import { element, textOf, type XmlElement } from "../../ceph/gateway/xml.ts";
 
 /**
@@ -13,9 +14,15 @@ export function partsOf({ children }: XmlElement): XmlElement[] {
   });
 }
 
-/** Equal for trees that differ only in the order of their elements. */
+/** RGW shows a date as it was written, so a date counts by its instant. */
+function comparable(name: string, text: string): string {
+  const instant = name === "Date" ? instantOf(text) : Number.NaN;
+  return Number.isNaN(instant) ? text : String(instant);
+}
+
+/** Equal for trees that differ only in the order of their elements and the spelling of dates. */
 export function treeKey({ name, text, children }: XmlElement): string {
-  return `${name}(${JSON.stringify(text)}${children.map(treeKey).sort().join()})`;
+  return `${name}(${JSON.stringify(comparable(name, text))}${children.map(treeKey).sort().join()})`;
 }
 
 /** Equal for rules that do the same once they are enabled. */
@@ -59,8 +66,9 @@ function includesAll(all: readonly XmlElement[], some: readonly XmlElement[]): b
 
 /** Whether `other` certainly deletes, and no later, all that this expiration of `rule` does. */
 function deletesToo(other: XmlElement, rule: XmlElement, expiration: XmlElement): boolean {
-  const isNoLater = ({ name, text }: XmlElement) => {
-    const limit = textOf(expiration, name);
+  const isNoLater = ({ name, text: shown }: XmlElement) => {
+    const text = comparable(name, shown);
+    const limit = comparable(name, textOf(expiration, name));
     return text === limit || (limit !== "" && Number(text) < Number(limit));
   };
   return (

@@ -245,3 +245,38 @@ describe("a policy", () => {
     expect(sayProblems(documentProblems("bucketPolicy", json))).toContain(words);
   });
 });
+
+describe("a date in a claim's lifecycle", () => {
+  const until = (date: string) => ({ Prefix: "tmp/", Expiration: { Date: date } });
+
+  test.each(["2030-01-01T00:00:00+00:00", "2030-01-01T09:00:00+09:00", "2030-01-01"])(
+    "may be written as %s",
+    async (date) => {
+      const { create, data } = await createStoreScene();
+
+      expect(await create(Claim, "apps/one", specWith(until(date)))).toBe(ready);
+
+      expect(data.buckets.get("photos")?.lifecycle).toContain("<Date>2030-01-01T00:00:00Z</Date>");
+    },
+  );
+
+  test("leaves a rule alone that has the same date in another spelling", async () => {
+    const { create, pass, data } = await createStoreScene();
+    await create(Claim, "apps/one", specWith(until("2030-01-01T00:00:00Z")));
+    const bucket = data.buckets.get("photos");
+    const lifecycle = bucket?.lifecycle?.replace("00:00Z", "00:00.000Z");
+    Object.assign(bucket ?? {}, { lifecycle });
+
+    expect(await pass(Claim, "apps/one")).toBe(ready);
+    expect(data.buckets.get("photos")?.lifecycle).toBe(lifecycle);
+  });
+
+  test.each(["tomorrow", "01/02/2030", "2030-13-01", "2030-01-01T00:00:00+09:00"])(
+    "is refused by its field if it is %s",
+    (date) => {
+      expect(documentProblems("bucketLifecycle", lifecycleWith(until(date)))).toMatchObject([
+        { field: "additionalConfig.bucketLifecycle.Rules[0].Expiration.Date", value: date },
+      ]);
+    },
+  );
+});

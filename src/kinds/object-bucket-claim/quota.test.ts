@@ -1,4 +1,4 @@
-import { expect, test } from "@jest/globals";
+import { describe, expect, test } from "@jest/globals";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { ObjectBucketClaim as Claim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { quotaOf, type RgwQuota } from "../../ceph/gateway/admin-ops.ts";
@@ -62,4 +62,45 @@ test("a limit of the claim is restored, and a disabled one is not enabled with i
   await pass(Claim, "apps/one");
 
   expect(quotas()).toEqual(onBoth(quotaOf(1024)));
+});
+
+describe("the use of a quota", () => {
+  const ready = "ReconcileSucceeded: Everything matches the spec";
+
+  /** What the claim's Ready says while its bucket has this content. */
+  async function messageWith(config: Record<string, string>, objects: number, bytes = 0) {
+    const { data, pass } = await bound(config);
+    Object.assign(data.buckets.get("photos") ?? {}, { objects, bytes });
+    return pass(Claim, "apps/one");
+  }
+
+  test.each([
+    ["maxObjects", "1000", 1000, 0, "has reached"],
+    ["bucketMaxObjects", "1000", 900, 0, "uses at least 90% of"],
+    ["maxSize", "10Ki", 1, 10_000, "uses at least 90% of"],
+    ["bucketMaxSize", "10Ki", 1, 12_288, "has reached"],
+  ])(
+    "gives a warning that names %s, and the claim stays Ready",
+    async (field, limit, objects, bytes, words) => {
+      expect(await messageWith({ [field]: limit }, objects, bytes)).toContain(
+        `${ready}; warning: bucket photos ${words} spec.additionalConfig.${field} (${limit})`,
+      );
+    },
+  );
+
+  test("gives no warning below 90%, or for a limit of 0, which forbids uploads on purpose", async () => {
+    expect(await messageWith({ maxObjects: "1000", maxSize: "10Ki" }, 899, 9000)).toBe(ready);
+    expect(await messageWith({ maxObjects: "0" }, 5)).toBe(ready);
+  });
+
+  test("gives no warning about the quota of a user that is not the claim's", async () => {
+    const { create, pass, addUser, data } = await createStoreScene();
+    addUser("team");
+    const additionalConfig = { bucketOwner: "team", maxObjects: "1" };
+    const spec = { storageClassName: "deleted", bucketName: "photos", additionalConfig };
+    await create(Claim, "apps/one", spec);
+    Object.assign(data.buckets.get("photos") ?? {}, { objects: 1 });
+
+    expect(await pass(Claim, "apps/one")).toMatch(/^ReconcileSucceeded(?!.*warning)/);
+  });
 });

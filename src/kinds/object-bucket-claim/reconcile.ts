@@ -46,7 +46,7 @@ import { warnOfIgnored } from "./ignored-keys.ts";
 import { beginLifecycleEdit } from "./lifecycle.ts";
 import { displayNameOf, isBoundBucket, ownershipOfBucket, owns } from "./ownership.ts";
 import { withAccess, withHoldsDenied, withNewOwner, withOwner, withoutAccess } from "./policy.ts";
-import { wantedQuota } from "./quota.ts";
+import { tightLimits, wantedQuota } from "./quota.ts";
 import type { ClaimReason } from "./reasons.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
@@ -135,6 +135,7 @@ export async function reconcileClaim(
       const parts = await ensureSettings(act, own, config, fieldsIn(config));
       return { outcome: done, parts, warnings: parts.flatMap(({ warning }) => warning ?? []) };
     });
+  if (own !== undefined) report({ outcome: done, warnings: warnOfQuotas(known) });
   const versioning = await run("versioning", async () =>
     own === undefined ? done : ensureVersioningAndLock(act.ceph, own, config),
   );
@@ -241,6 +242,16 @@ async function ensureUserQuota(
   const quota = wantedQuota("user", user.user_quota, config, fields);
   if (!isSameQuota(user.user_quota, quota)) await setUserQuota(ceph, gateway, uid, quota);
   return { ...user, user_quota: quota };
+}
+
+/** The warnings for a claim whose bucket is its own. The quota of another's user is not its own. */
+function warnOfQuotas({ bucket, tenure, config, source }: Known): string[] {
+  if (bucket === undefined) return [];
+  const limits = [
+    ...(tenure === "own" ? tightLimits("user", bucket, config) : []),
+    ...tightLimits("bucket", bucket, config),
+  ];
+  return limits.map((each) => explainClaim({ type: "tightLimit", bucket: source.bucket, ...each }));
 }
 
 /**

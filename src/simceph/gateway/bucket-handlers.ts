@@ -31,6 +31,7 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
       placement_rule = usualPlacement,
       object_lock_enabled = false,
       objects,
+      bytes = 0,
     } = bucketIn(call, parameter(call, "bucket"));
     return {
       bucket,
@@ -39,7 +40,7 @@ export const bucketHandlers: Readonly<GatewayHandlers> = {
       marker,
       placement_rule,
       object_lock_enabled,
-      usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects } },
+      usage: objects === 0 ? {} : { "rgw.main": { num_objects: objects, size_actual: bytes } },
     };
   },
   "rgw bucket link": (call) =>

@@ -11,7 +11,8 @@ const only = (parent: XmlElement | undefined, ...names: readonly string[]) =>
  */
 export function storedLifecycle(call: GatewayCall): string {
   const rules = only(parseXml(call.input), "Rule").map((rule) => storedRule(call, rule));
-  if (rules.length === 0) throw refusal(call, 400, "MalformedXML");
+  const hasDateWithOffset = /<Date>[^<]*T[^<]*[+-]/.test(call.input);
+  if (rules.length === 0 || hasDateWithOffset) throw refusal(call, 400, "MalformedXML");
   if (new Set(rules.map((rule) => textOf(rule, "ID"))).size < rules.length)
     throw refusal(call, 400, "InvalidArgument");
   const sorted = rules.toSorted((a, b) => (textOf(a, "ID") < textOf(b, "ID") ? -1 : 1));

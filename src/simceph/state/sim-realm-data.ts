@@ -29,6 +29,8 @@ export interface SimBucket extends Omit<RgwBucket, "marker" | "usage"> {
   readonly marker?: string;
   /** The number of objects in it; only tests change it. */
   readonly objects: number;
+  /** Their size; 0 if absent. */
+  readonly bytes?: number;
   readonly policy?: string | undefined;
   readonly lifecycle?: string | undefined;
   readonly versioning?: string;

@@ -1,3 +1,4 @@
+import { optionsIn } from "../../api/ceph-cluster/ceph-options.ts";
 import { isMdsOf, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { type ConfigSetting, configRemove } from "../../ceph/commands/config.ts";
@@ -61,12 +62,10 @@ export async function removeMds(
   await removeDaemonUser(ceph, `mds.${mds}`);
   const section = `mds.${mds}`;
   // settings in the CephCluster's cephConfig belong to the CephCluster
-  const said = world.cluster.spec.cephConfig?.[section] ?? {};
+  const said = optionsIn(world.cluster.spec, section);
   const ours = config.filter(
     (each) =>
-      each.section === section &&
-      mdsSettingNames.includes(each.name) &&
-      said[each.name] === undefined,
+      each.section === section && mdsSettingNames.includes(each.name) && !said.has(each.name),
   );
   for (const { name } of ours) await configRemove(ceph, section, name);
   const secret = await live.get(Secret, { namespace, name: names.keyring(mds) });

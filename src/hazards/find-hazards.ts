@@ -13,6 +13,7 @@ import { pgTargetRules } from "./pg-target-rules.ts";
 import { poolRules } from "./pool-rules.ts";
 import { resourceRules } from "./resource-rules.ts";
 import { spaceRules } from "./space-rules.ts";
+import { storeRules } from "./store-rules.ts";
 import { stretchRules } from "./stretch-rules.ts";
 import { versionRules } from "./version-rules.ts";
 
@@ -30,6 +31,7 @@ export const hazardRules = {
   ...poolRules,
   ...minSizeRules,
   ...nfsRules,
+  ...storeRules,
   ...classRules,
 } as const;
 

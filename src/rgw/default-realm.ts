@@ -1,8 +1,28 @@
 import { CephObjectRealm, realmSpecOf } from "../api/ceph-object-realm/ceph-object-realm.ts";
 import { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
 import { listIfInstalled } from "../api/if-installed.ts";
+import { hasRealmOrZone, radosgwAdmin } from "../ceph/commands/rgw.ts";
 import type { KubeObject, KubeReader, Stored } from "../kube/index.ts";
 import { olderOf } from "../reconcile/older-of.ts";
+import type { Act } from "../reconcile/pass/pass.ts";
+
+/**
+ * Creates a realm. It becomes the default if a spec asks for that, or if Ceph has no realm and no zone yet.
+ *
+ * The dashboard runs radosgw-admin without a realm. If no realm is the default, that creates a zone
+ * `default` with two pools. If a zone exists already, users may rely on what such commands reach.
+ */
+export function createRealm(
+  { ceph, inTurn, signal }: Pick<Act, "ceph" | "inTurn" | "signal">,
+  { namespace, realm }: { readonly namespace: string; readonly realm: string },
+  { isAsked }: { readonly isAsked: boolean },
+): Promise<void> {
+  const create = async () => {
+    const isDefault = isAsked || !(await hasRealmOrZone(ceph));
+    await radosgwAdmin(ceph, "realm create", { realm }, { default: isDefault || undefined });
+  };
+  return inTurn(signal, create, `realms of ${namespace}`);
+}
 
 /**
  * Ceph has one default realm, so of several objects that ask for it only the oldest gets it.

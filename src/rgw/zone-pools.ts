@@ -11,7 +11,7 @@ import { givenPool, sharesPools, type ZonePoolsSpec } from "../api/shared/zone-p
 import type { Ceph } from "../ceph/ceph.ts";
 import { purgeNamespaces } from "../ceph/commands/object.ts";
 import { type PoolDetail, poolDetails } from "../ceph/commands/pool.ts";
-import { listRealms, type RgwZone, radosgwAdmin, rootPool } from "../ceph/commands/rgw.ts";
+import { hasRealmOrZone, type RgwZone, rootPool } from "../ceph/commands/rgw.ts";
 import { zonesExcept } from "../ceph/commands/rgw-multisite.ts";
 import type { Permit } from "../ceph/permit.ts";
 import type { KubeReader, NamespacedObject, Stored } from "../kube/index.ts";
@@ -417,9 +417,5 @@ async function mayServeOthers(world: ChildWorld, act: Act): Promise<boolean> {
         ? !isCreatedSince(world.object, pool.create_time)
         : "rgw" in pool.application_metadata,
     );
-  const [{ realms }, { zones }] = await Promise.all([
-    listRealms(ceph),
-    radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),
-  ]);
-  return realms.length + zones.length > 0;
+  return hasRealmOrZone(ceph);
 }

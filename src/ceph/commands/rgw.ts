@@ -129,6 +129,15 @@ export function listRealms(
   return radosgwAdmin(ceph, "realm list", {});
 }
 
+/** Whether Ceph has any realm, or any zone. A zone may exist without a realm. */
+export async function hasRealmOrZone(ceph: Ceph): Promise<boolean> {
+  const [{ realms }, { zones }] = await Promise.all([
+    listRealms(ceph),
+    radosgwAdmin<{ zones: readonly string[] }>(ceph, "zone list", {}),
+  ]);
+  return realms.length + zones.length > 0;
+}
+
 /** The current period of a realm; undefined if the realm does not exist. */
 export function getPeriod(ceph: Ceph, realm: string): Promise<RgwPeriod | undefined> {
   return unlessAbsent(radosgwAdmin(ceph, "period get", { realm }));

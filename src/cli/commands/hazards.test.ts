@@ -162,6 +162,14 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     start: { spec: { network: { provider: "host" } } },
     object: [CephNFS, objectOf(CephNFS, "share", { server: { active: 1 } })],
   },
+  ExternalStoreOverHttp: {
+    object: [
+      CephObjectStore,
+      objectOf(CephObjectStore, "store", {
+        gateway: { port: 80, securePort: 443, externalRgwEndpoints: [{ ip: "192.0.2.1" }] },
+      }),
+    ],
+  },
   ClassLacksParameter: rbdClass({}),
   ImageFeaturesRefused: rbdClass({ ...secretsOf("rbd"), imageFeatures: "layering,fast-diff" }),
   ClassNamesWrongSecret: rbdClass(secretsOf("cephfs")),

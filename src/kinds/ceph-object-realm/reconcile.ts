@@ -10,7 +10,7 @@ import { createOnce, Secret } from "../../kube/index.ts";
 import { done, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconcile/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconcile/pass/steps.ts";
-import { whyNotDefault } from "../../rgw/default-realm.ts";
+import { createRealm, whyNotDefault } from "../../rgw/default-realm.ts";
 import type { PullReason } from "../../rgw/multisite-reasons.ts";
 import { pull, readRealmKeys } from "../../rgw/realm-keys.ts";
 import { realmKeysSecret } from "./build.ts";
@@ -33,7 +33,7 @@ export async function reconcileRealm(
   if (
     !isDone(
       await run("realm", () =>
-        url === undefined ? createRealm(world, act) : copyRealm(world, act, url),
+        url === undefined ? ensureRealm(world, act) : copyRealm(world, act, url),
       ),
     )
   )
@@ -44,9 +44,10 @@ export async function reconcileRealm(
   return {};
 }
 
-async function createRealm({ name }: World, { ceph }: Act): Promise<StepOutcome<never>> {
-  if ((await getRealm(ceph, name)) === undefined)
-    await radosgwAdmin(ceph, "realm create", { realm: name });
+/** A later step serves `defaultRealm`. */
+async function ensureRealm({ name, namespace }: World, act: Act): Promise<StepOutcome<never>> {
+  if ((await getRealm(act.ceph, name)) === undefined)
+    await createRealm(act, { namespace, realm: name }, { isAsked: false });
   return done;
 }
 

@@ -69,6 +69,19 @@ async function scene(spec: Spec | null = {}) {
   };
 }
 
+/** A cluster without a store, in which an administrator can run radosgw-admin. */
+async function sceneWithRootPool() {
+  const made = await scene(null);
+  await made.world.kube.create(CephBlockPool, {
+    apiVersion,
+    kind: "CephBlockPool",
+    metadata: { namespace, name: "root" },
+    spec: { name: ".rgw.root", replicated: { size: 1, requireSafeReplicaSize: false } },
+  });
+  await made.world.settle();
+  return made;
+}
+
 describe("a CephObjectStore", () => {
   test("names the socket of each RGW so that ceph-exporter takes the Pod's name for its instance_id", async () => {
     const { template } = await scene();
@@ -116,6 +129,38 @@ describe("a CephObjectStore", () => {
     expect((await ready())?.message).toContain("spec.gateway.instances is -1, which counts as 1");
     await change({ gateway: { caBundleRef: "ca " } });
     expect((await ready())?.message).toContain('Secret "ca " of spec.gateway.caBundleRef');
+  });
+
+  test("makes its realm the default only if that is the cluster's first", async () => {
+    const { world, create } = await scene();
+    await create("other", {});
+
+    const { defaultRealm, realms } = world.ceph.state()?.rgw ?? {};
+    expect([defaultRealm, realms?.size]).toEqual([realms?.get("it")?.id, 2]);
+  });
+
+  test("makes no realm the default beside a zone without a realm, which Ceph's tools would lose", async () => {
+    const { world, create, ready } = await sceneWithRootPool();
+    const admin = world.ceph.admin();
+    const site = { realm: "former", zonegroup: "default", zone: "default" };
+    for (const words of ["realm create", "zonegroup create", "zone create"])
+      await radosgwAdmin(admin, words, site, { master: true });
+    world.ceph.state()?.rgw?.realms.clear();
+
+    await create("it", {});
+
+    expect(await ready()).toMatchObject({ status: "True" });
+    expect(world.ceph.state()?.rgw?.defaultRealm).toBe("");
+  });
+
+  test("makes no realm the default beside another realm", async () => {
+    const { world, create, ready } = await sceneWithRootPool();
+    await radosgwAdmin(world.ceph.admin(), "realm create", { realm: "by-hand" });
+
+    await create("it", {});
+
+    expect(await ready()).toMatchObject({ status: "True" });
+    expect(world.ceph.state()?.rgw?.defaultRealm).toBe("");
   });
 
   test("leaves the default realm to an older store", async () => {
@@ -465,6 +510,21 @@ describe("the settings of a CephObjectStore", () => {
       "True",
       undefined,
     ]);
+  });
+
+  test("with external endpoints warn of HTTP beside a securePort, and keep their address", async () => {
+    const externalRgwEndpoints = [{ ip: "192.0.2.1" }];
+    const { world, ready, change } = await scene({
+      gateway: { port: 7480, securePort: 7443, externalRgwEndpoints },
+    });
+    expect((await ready())?.message).toContain("remove gateway.port");
+    expect((await world.kube.get(CephObjectStore, key))?.status?.info).toMatchObject({
+      endpoint: "http://192.0.2.1:7480",
+    });
+
+    await change({ gateway: { port: null } });
+
+    expect((await ready())?.message).not.toContain("warning");
   });
 
   test("with external endpoints create nothing, and ask for the keys", async () => {

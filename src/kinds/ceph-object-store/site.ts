@@ -27,6 +27,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { createRealm } from "../../rgw/default-realm.ts";
 import { findSite } from "../../rgw/joined-site.ts";
 import { commitIfDifferent, ensurePlacements, isInPeriod } from "../../rgw/period.ts";
 import { namedPools } from "../../rgw/placements.ts";
@@ -52,10 +53,11 @@ export interface ReadySite {
  * RGWs, and no run of radosgw-admin.
  */
 export async function ensureOwnSite(
-  { object }: World,
-  { ceph, kube }: Act,
+  { object, namespace }: World,
+  act: Act,
   { admin, isDefault }: { readonly admin: AdminOps | undefined; readonly isDefault: boolean },
 ): Promise<StepResult<ReadySite, StoreReason>> {
+  const { ceph, kube } = act;
   const site = ownSiteOf(object);
   const { sharedPools } = object.spec;
   const period = (await periodByGateway(ceph, site, admin)) ?? (await getPeriod(ceph, site.realm));
@@ -91,11 +93,9 @@ export async function ensureOwnSite(
   // an administrator may have taken the zone out, as in a failover
   if (oldGroup?.zones.length && oldGroup.zones.every(({ name }) => name !== site.zone))
     return refusal(object, "members");
-  const made = await createMissing(
-    ceph,
-    { ...object, spec: { ...object.spec, defaultRealm: isDefault } },
-    { hasRealm: realmId !== undefined, group: oldGroup, zone: oldZone },
-  );
+  if (realmId === undefined)
+    await createRealm(act, { namespace, realm: site.realm }, { isAsked: isDefault });
+  const made = await createMissing(ceph, object, { group: oldGroup, zone: oldZone });
   if (made === undefined) return { outcome: notYet };
   const { group, remarks } = await ensurePlacements(ceph, site, made, sharedPools);
   const wanted = withEndpoints(group, object, period);
@@ -206,7 +206,6 @@ async function createMissing(
   ceph: Ceph,
   store: CephObjectStore,
   old: {
-    readonly hasRealm: boolean;
     readonly group: RgwZoneGroup | undefined;
     readonly zone: RgwZone | undefined;
   },
@@ -223,13 +222,6 @@ async function createMissing(
     old.group.zones.some(({ name }) => name === site.zone)
   )
     return { group: old.group, zone: old.zone };
-  if (!old.hasRealm)
-    await radosgwAdmin(
-      ceph,
-      "realm create",
-      { realm },
-      { default: store.spec.defaultRealm || undefined },
-    );
   if (old.group === undefined)
     await radosgwAdmin(ceph, "zonegroup create", { realm, zonegroup }, options);
   // `zone modify` adds a zone to its zonegroup, which `zone create` does last

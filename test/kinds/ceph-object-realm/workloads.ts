@@ -25,11 +25,14 @@ export const workloads: readonly Workload[] = [
     name: "make-multisite-realm-the-default",
     ...alone,
     before: (world) => createSite(world, { realm }),
-    act: (world) =>
+    act: (world) => {
+      // as in a cluster of a release that did not make the first realm the default
+      Object.assign(rgwOf(world) ?? {}, { defaultRealm: "" });
       editObject(world, CephObjectRealm, "company", (object) => ({
         ...object,
         spec: { defaultRealm: true },
-      })),
+      }));
+    },
     wants: (world) =>
       notAllReady(world, 1) ??
       (rgwOf(world)?.defaultRealm ? undefined : "there is no default realm"),

@@ -273,7 +273,7 @@ export const mutants = [
   {
     name: "root-ignores-realms",
     what: ".rgw.root is deleted with the realms of others",
-    file: "src/rgw/zone-pools.ts",
+    file: "src/ceph/commands/rgw.ts",
     find: "realms.length + zones.length > 0",
     put: "false",
     test: "src/kinds/ceph-object-store/remove.test.ts",

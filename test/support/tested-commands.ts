@@ -112,6 +112,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove it": "test/e2e/long/task-pages.test.ts",
   },
   "docs/storage/object-storage.md": {
+    "Pools with names such as default.rgw.log": "test/e2e/long/s3-clients-alone.test.ts",
     "Create a store": "test/e2e/long/task-pages.test.ts",
     "Connect an application": "test/e2e/long/task-pages.test.ts",
     "Delete a store": "test/e2e/long/task-pages.test.ts",
@@ -124,6 +125,12 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
     "Change a claim": "test/e2e/long/task-pages.test.ts",
     "Delete a claim": "test/e2e/long/task-pages.test.ts",
+  },
+  "docs/storage/s3-clients.md": {
+    "Before you begin": "test/e2e/long/s3-clients-alone.test.ts",
+    "Copy files with the AWS CLI": "test/e2e/long/s3-clients-alone.test.ts",
+    "Copy files with rclone": "test/e2e/long/s3-clients-alone.test.ts",
+    "Back up with restic": "test/e2e/long/s3-clients-alone.test.ts",
   },
   "docs/storage/s3-users.md": {
     Users: "test/e2e/long/task-pages.test.ts",

@@ -59,6 +59,7 @@ const alone = [
   "recovery-alone",
   "recover-node-alone",
   "rgw-alone",
+  "s3-clients-alone",
   "security-alone",
   "slow-daemons-alone",
   "under-argo-cd-alone",

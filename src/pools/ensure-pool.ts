@@ -29,6 +29,7 @@ import { planSettings } from "./plan-settings.ts";
 import { type PoolAction, perform } from "./pool-action.ts";
 import type { PoolPgs, PoolTrouble, RejectedAction, SizeDelay } from "./pool-trouble.ts";
 import type { PoolReason } from "./reasons.ts";
+import { willRefuseSize } from "./refused-size.ts";
 import { goalOf, isResizing, nextSizeStep } from "./size-steps.ts";
 import { stretched } from "./stretched.ts";
 
@@ -44,6 +45,8 @@ export interface PoolPass extends Pick<Act, "ceph" | "record"> {
   readonly awaitsOsds?: () => Promise<boolean>;
   /** Whether a drain may stop an OSD now, although the operator keeps budgets; not if absent. */
   readonly mayEvictOsds?: () => Promise<boolean>;
+  /** Whether the operator has just stopped an OSD, which Ceph may not know yet; not if absent. */
+  readonly restartsOsd?: () => Promise<boolean>;
   /** The options that the mons need before they create a pool. */
   readonly creationOptions?: readonly ConfOption[];
   /** The object's last status shows that its pools existed. It decides only about an event. */
@@ -192,12 +195,18 @@ async function limitToNextStep(
   const { actions: next, progress } = nextSizeStep(pool, actions, facts);
   const goal = goalOf(pool, actions, facts.option);
   const isRising = goal.minSize > pool.min_size && next.some(isResizing);
-  if (isRising && (await pass.mayEvictOsds?.()) === true)
-    return {
-      actions: next.filter((action) => !isResizing(action)),
-      delay: { type: "budgetOpen", goal },
-    };
+  const risk = isRising ? await riskOfStop(pass) : undefined;
+  // no budget closes for a size that Ceph refuses, and only the attempt gets Ceph's reason
+  const size = goalOf(pool, next, facts.option).size;
+  if (risk !== undefined && !(await willRefuseSize(pass.ceph, pool, size)))
+    return { actions: next.filter((action) => !isResizing(action)), delay: { type: risk, goal } };
   return { actions: next, delay: progress && { type: "addingCopies", ...progress } };
+}
+
+/** Why an OSD that the PGs count on may stop now; undefined if none may. */
+async function riskOfStop(pass: PoolPass): Promise<"budgetOpen" | "osdRestarts" | undefined> {
+  if ((await pass.mayEvictOsds?.()) === true) return "budgetOpen";
+  return (await pass.restartsOsd?.()) === true ? "osdRestarts" : undefined;
 }
 
 /** Performs all actions, and reports those that Ceph rejected. */

@@ -3,6 +3,7 @@ import { stretchOf } from "../api/ceph-cluster/stretch.ts";
 import { poolDefaultsOf, type WantedPool } from "../api/shared/pool-spec.ts";
 import { apps } from "../daemons/names.ts";
 import { hasEnded } from "../daemons/pod/pods.ts";
+import { isAnyRestarting } from "../daemons/rollout/is-restarting.ts";
 import { type KubeReader, Pod } from "../kube/index.ts";
 import type { Act, ChildWorld } from "../reconcile/pass/pass.ts";
 import { wasReady } from "../reconcile/status/report.ts";
@@ -29,6 +30,8 @@ export function poolPassOf(world: ChildWorld, { ceph, kube, live, record }: Act)
     isForming,
     awaitsOsds: async () => isForming && (await areOsdsComing(world, kube)),
     mayEvictOsds: () => mayEvictOsds(world, live),
+    restartsOsd: () =>
+      isAnyRestarting(live, { namespace: cluster.metadata.namespace, app: apps.osd, now }),
     creationOptions: creationOptionsOf(cluster),
     hadPools: wasReady(object),
     warnOfSetBack: (setting) => warnOfSetBack(object, { record }, setting),

@@ -1,7 +1,7 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
-import { hasEnded, isRolling } from "../../daemons/pod/pods.ts";
-import { hasOwner, isOverdue, mayRelease } from "../../daemons/pod/stuck-pods.ts";
+import { hasEnded, isRolling, timeOf } from "../../daemons/pod/pods.ts";
+import { hasOwner, mayRelease } from "../../daemons/pod/stuck-pods.ts";
 import {
   Deployment,
   isKubeError,
@@ -11,6 +11,7 @@ import {
   rejectionOf,
   type Stored,
 } from "../../kube/index.ts";
+import { done, doneFor, type StepOutcome } from "../pass/outcome.ts";
 import type { Act } from "../pass/pass.ts";
 
 /** On a Deployment: the released Pods for which it no longer has to wait. */
@@ -27,18 +28,25 @@ interface Releasable {
 /**
  * Takes the owner from each of these Pods that is stuck on a node that is not Ready and has no PVC.
  * Then neither `Recreate` nor a budget counts it. The Pod keeps its labels and its status, because
- * its daemon may still run: fences and deletions look at it.
+ * its daemon may still run: fences and deletions look at it. The outcome is always done.
  */
 export async function releaseStuckPods(
   act: Pick<Act, "kube" | "log">,
   { pods, deployments, now }: Releasable,
-): Promise<void> {
-  const overdue = pods.filter((pod) => isOverdue(pod, now));
-  if (overdue.length === 0) return;
+): Promise<StepOutcome<never>> {
+  const deleted = pods.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  if (deleted.length === 0) return done;
   const nodes = await act.kube.list(Node);
-  for (const pod of overdue.filter((each) => mayRelease(each, { nodes, now })))
+  for (const pod of deleted.filter((each) => mayRelease(each, { nodes, now })))
     await release(act, pod);
   for (const deployment of deployments) await wake(act, deployment, selectedBy(pods, deployment));
+
+  // no watch reports the end of a grace period
+  const waits = deleted.flatMap((pod) => {
+    const end = timeOf(pod.metadata.deletionTimestamp) ?? now;
+    return end > now && mayRelease(pod, { nodes, now: end }) ? end - now : [];
+  });
+  return waits.length === 0 ? done : doneFor(Math.min(...waits));
 }
 
 /** If the API server refuses, the Pod keeps blocking, and the steps that wait for it name its node. */

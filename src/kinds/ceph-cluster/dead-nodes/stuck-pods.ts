@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../kube/index.ts";
 import { releaseStuckPods } from "../../../reconcile/daemons/release-pods.ts";
 import type { Act } from "../pass/act.ts";
 import { apps, names } from "../pass/names.ts";
-import { done, type Outcome } from "../pass/outcome.ts";
+import type { Outcome } from "../pass/outcome.ts";
 import type { World } from "../pass/world.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { World } from "../pass/world.ts";
  * monmap have data on their nodes, so their Pods keep blocking. `monmap` has the ids of its mons,
  * and is undefined while Ceph does not answer.
  */
-export async function releaseClusterPods(
+export function releaseClusterPods(
   world: World,
   act: Act,
   monmap: ReadonlyMap<string, unknown> | undefined,
@@ -25,10 +25,9 @@ export async function releaseClusterPods(
   const hasDeployment = (id: string) => named(world.deployments, names.mon(id)).length > 0;
   const isRemovedMon = (pod: KubeObject) =>
     appOf(pod) === apps.mon && hasLeftMonmap(idOf(pod)) && !hasDeployment(idOf(pod));
-  await releaseStuckPods(act, {
+  return releaseStuckPods(act, {
     pods: world.pods.filter((pod) => isManagedMgr(pod) || isRemovedMon(pod)),
     deployments: world.deployments.filter(isManagedMgr),
     now: world.now,
   });
-  return done;
 }

@@ -1,0 +1,94 @@
+import { inFile } from "../in-file.mjs";
+
+const engine = "src/daemons/rollout";
+const cluster = "src/kinds/ceph-cluster";
+const released = "src/reconcile/daemons/release-pods.test.ts";
+const restarts = `${cluster}/drain/during-restarts.test.ts`;
+
+/** The guards around Pods that cannot end, and around a drain beside a restart. */
+export const mutants = [
+  ...inFile("src/daemons/pod/stuck-pods.ts", "src/daemons/pod/stuck-pods.test.ts", [
+    ["stuck-pod-with-a-claim", "not with a PVC", " && !hasClaim", ""],
+    ["stuck-pod-on-a-ready-node", "not on a Ready node", "!isNodeReady(node)", "true"],
+    ["stuck-pod-before-its-time", "grace period", "return isOverdue(pod, now) && ", "return "],
+  ]),
+  ...inFile(`${cluster}/dead-nodes/stuck-pods.ts`, released, [
+    ["stuck-pod-of-a-mon-in-the-monmap", "in the monmap", " && !monmap.has(id)", ""],
+    ["stuck-pod-of-an-osd", "mon is replaced", "appOf(pod) === apps.mon && ", ""],
+  ]),
+  ...inFile("src/reconcile/daemons/release-pods.ts", released, [
+    ["stuck-pod-wakes-nothing", "already waits", "if (!hasOnlyReleased ||", "if (true ||"],
+  ]),
+  ...inFile(`${engine}/observe.ts`, released, [
+    [
+      "stuck-pod-holds-no-restart",
+      "cannot be released",
+      "hasPodToLose ? podInTheWay",
+      "false ? podInTheWay",
+    ],
+  ]),
+  ...inFile(`${engine}/decide.ts`, released, [
+    ["stuck-pod-holds-a-revert", "gets a revert", "state.lacksPod === true", "false"],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem/remove.ts", released, [
+    [
+      "stuck-pod-has-an-mds",
+      "file system keeps the data",
+      "if (stuck !== undefined) return stuck;",
+      "",
+    ],
+  ]),
+  ...inFile("src/kinds/ceph-object-store/gateways-left.ts", released, [
+    [
+      "stuck-pod-has-an-rgw",
+      "store keeps the data",
+      "mayListGateway(ceph.status, names.entity(name))",
+      "false",
+    ],
+  ]),
+  ...inFile(`${engine}/observe.ts`, `${engine}/observe.test.ts`, [
+    ["eviction-leaves-a-daemon-back", "is being deleted is not back", " && own.some(isReady)", ""],
+  ]),
+  ...inFile(`${cluster}/pass/close-budget.ts`, restarts, [
+    ["eviction-after-a-stop", "no eviction follows", "if (isOpen && ", "if (false && "],
+    ["eviction-before-a-stop", "during the pass", "ready.has(metadata.uid)", "true"],
+    [
+      "eviction-in-the-budget-only",
+      "only the budget shows",
+      "?.[metadata.name] !== undefined",
+      "?.[metadata.name] === null",
+    ],
+  ]),
+  ...inFile(`${engine}/is-restarting.ts`, restarts, [
+    [
+      "eviction-after-an-early-opening",
+      "mon no eviction follows",
+      "if (changed.length === 0)",
+      "if (true)",
+    ],
+  ]),
+  ...inFile(`${cluster}/drain/check-decision.ts`, restarts, [
+    [
+      "eviction-of-a-second-osd",
+      "osd no eviction follows",
+      "await isAnyRestarting(act.live, ofOsds)",
+      "false",
+    ],
+  ]),
+  ...inFile("src/pools/ensure-pool.ts", restarts, [
+    [
+      "min-size-during-a-restart",
+      "while an OSD is being restarted",
+      "(await pass.restartsOsd?.()) === true",
+      "false",
+    ],
+  ]),
+  ...inFile(`${cluster}/osd/rollout/roll-out.ts`, restarts, [
+    [
+      "min-size-after-a-restart",
+      "goes before the restart",
+      "if (rising !== undefined)",
+      "if (false)",
+    ],
+  ]),
+];

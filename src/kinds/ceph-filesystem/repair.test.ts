@@ -3,6 +3,7 @@ import { commandsOf, statusScene } from "../../../test/support/status-scene.ts";
 import { keyOf } from "../../../test/support/store-objects.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { fsDump } from "../../ceph/commands/fs.ts";
 import { Deployment } from "../../kube/index.ts";
 
 /** A file system with two ranks, and what a user does to it. */
@@ -28,7 +29,10 @@ describe("a file system under repair", () => {
   test("stays failed if the user fails it in the middle of a pass", async () => {
     const { world, set, inCeph } = await scene();
     await set("max_mds", "1");
-    await world.clock.advance(30_000);
+    while (inCeph()?.ranks.size !== 1) {
+      await world.clock.advance(5000);
+      await fsDump(world.ceph.admin());
+    }
     let hasReadMap = false;
     world.ceph.intercept(({ prefix }) => {
       hasReadMap ||= prefix === "fs dump";

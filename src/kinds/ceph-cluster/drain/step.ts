@@ -4,6 +4,7 @@ import { crushRules, setBucketFlag, unsetBucketFlag } from "../../../ceph/comman
 import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../../ceph/commands/osd.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { applier } from "../../../daemons/names.ts";
+import { isAsleep } from "../../../daemons/pod/asleep.ts";
 import { hasBudgets } from "../../../daemons/pod/has-budgets.ts";
 import { boundTo } from "../../../daemons/pod/pods.ts";
 import {
@@ -233,8 +234,9 @@ async function closeUnasked(
   return done;
 }
 
-const hasItsPod = ({ spec, status }: Deployment) =>
-  (status?.readyReplicas ?? 0) >= (spec?.replicas ?? 1);
+const hasItsPod = (deployment: Deployment) =>
+  (deployment.status?.readyReplicas ?? 0) >= (deployment.spec?.replicas ?? 1) &&
+  !isAsleep(deployment);
 
 /** Removes the operator's budgets and its flag if budgets are not managed. */
 async function leave(

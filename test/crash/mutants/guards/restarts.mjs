@@ -188,7 +188,7 @@ export const mutants = [
   ...inFile(
     "src/kinds/ceph-cluster/drain/budgets.ts",
     "src/kinds/ceph-cluster/drain/refused-pods.test.ts",
-    [["drain-misses-a-refused-mgr", "another mgr", "isOneRefused ? 0 : 1", "1"]],
+    [["drain-misses-a-refused-mgr", "another mgr", "isOneRefused ? 0 : allowed", "allowed"]],
   ),
   ...inFile("src/daemons/pod/budget.ts", "src/kinds/ceph-cluster/drain/refused-pods.test.ts", [
     [

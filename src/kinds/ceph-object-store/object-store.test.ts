@@ -124,9 +124,11 @@ describe("a CephObjectStore", () => {
     expect((await ready())?.message).toContain("add it to the option rgw_dns_name");
   });
 
-  test("reports a negative number of instances, and shows a blank in the name of a Secret", async () => {
+  test("reports a number of instances below 1, and shows a blank in the name of a Secret", async () => {
     const { ready, change } = await scene({ gateway: { port: 80, instances: -1 } });
     expect((await ready())?.message).toContain("spec.gateway.instances is -1, which counts as 1");
+    await change({ gateway: { instances: 0 } });
+    expect((await ready())?.message).toContain("spec.gateway.instances is 0, which counts as 1");
     await change({ gateway: { caBundleRef: "ca " } });
     expect((await ready())?.message).toContain('Secret "ca " of spec.gateway.caBundleRef');
   });

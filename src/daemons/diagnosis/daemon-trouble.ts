@@ -5,11 +5,12 @@ import {
   type Pod,
   type Stored,
 } from "../../kube/index.ts";
+import { doNotReconcileLabel } from "../labels.ts";
 import { named, selectedBy } from "../lookups.ts";
 import { putToSleep, type Sleep } from "../pod/asleep.ts";
 import { creationFailure, hasEnded, readySince, timeOf } from "../pod/pods.ts";
 import { type ScaledDown, scaledDown } from "../pod/scale.ts";
-import { advise, command } from "./advice.ts";
+import { type Advice, advise, command } from "./advice.ts";
 import { creationTrouble } from "./creation-trouble.ts";
 import { podTroubleOf, type Surroundings } from "./pod-trouble.ts";
 import type { SettingFields } from "./setting-fields.ts";
@@ -90,6 +91,19 @@ function sleepTrouble(deployment: Stored<Deployment>, { manager, since }: Sleep)
   };
 }
 
+/**
+ * Rook 1.21 stops and labels an OSD that it replaces, and destroys it. Such an OSD may no longer be
+ * able to start.
+ */
+const isReplacementPaused = ({ metadata: { labels, annotations } }: Deployment): boolean =>
+  labels?.[doNotReconcileLabel] !== undefined && annotations?.["osd.rook.io/replace"] !== undefined;
+
+const helpToResumeReplacement = (deployment: Stored<Deployment>): Advice =>
+  advise(
+    "its replacement is requested, but a label that Rook or a user has set pauses it; to let the operator finish the replacement",
+    command`kubectl -n ${namespaceOf(deployment)} label deployment ${deployment.metadata.name} ${doNotReconcileLabel}-`,
+  );
+
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Trouble {
   if (scaled.by === "operator" && deployment.metadata.labels?.["ceph_daemon_type"] === "mon")
     return {
@@ -100,6 +114,8 @@ function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown): Troub
   const { manager, since } =
     scaled.by === "operator" ? { manager: "the operator", since: undefined } : scaled;
   const by = manager === undefined ? "" : ` by ${manager}`;
+  if (isReplacementPaused(deployment))
+    return { what: `is scaled to 0${by}`, since, help: [helpToResumeReplacement(deployment)] };
   return {
     what: `is scaled to 0${by}`,
     since,

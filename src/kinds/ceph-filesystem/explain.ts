@@ -15,6 +15,7 @@ import { type Dependents, sayAllDependents } from "../../reconcile/deletion/depe
 import { forceDeletion } from "../../reconcile/deletion/is-forced.ts";
 import { sayWithoutMds } from "../../reconcile/health/explain.ts";
 import { sayServedWithout } from "../../reconcile/health/spare-daemons.ts";
+import { counted } from "../../text.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
 import type { Loan } from "./loans.ts";
 import type { StuckMds } from "./stuck-mdss.ts";
@@ -195,7 +196,7 @@ export function explainMissedLoans(loans: readonly Loan[]): string[] {
   if (loans.length === 0) return [];
   return [
     ...loans.map(explainLoan),
-    "an MDS returns once the other file system has its own; if it does not, see docs/troubleshoot/pools.md#an-mds-serves-another-file-system",
+    "this file system gets its MDS back when the MDSs of the other file system run again; if that does not happen, see docs/troubleshoot/pools.md#an-mds-serves-another-file-system",
   ];
 }
 
@@ -216,7 +217,7 @@ export function sayRanks(
     .map((rank) => `rank ${rank} has no MDS`);
   const wanted = standbysOf(object);
   return [
-    `File system ${nameOf(object)}: ${active.length} ranks active, ${ranksOf(object)} wanted`,
+    `File system ${nameOf(object)}: ${counted(active.length, "rank")} active, ${ranksOf(object)} wanted`,
     ...(wanted === 0 || standbys >= wanted ? [] : [`${standbys} of ${wanted} standby MDSs`]),
     ...moving,
     ...without,

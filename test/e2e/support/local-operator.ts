@@ -16,13 +16,22 @@ export class LocalOperator {
     child.stderr?.on("data", keep);
   }
 
-  /** `aheadMs`: how many milliseconds its clock is ahead of the cluster's. */
-  static start({ aheadMs = 0 }: { readonly aheadMs?: number } = {}): LocalOperator {
+  /**
+   * `aheadMs`: how many milliseconds its clock is ahead of the cluster's. `env`: variables with its
+   * settings.
+   */
+  static start({
+    aheadMs = 0,
+    env = {},
+  }: {
+    readonly aheadMs?: number;
+    readonly env?: Readonly<Record<string, string>>;
+  } = {}): LocalOperator {
     const clock = `--import=data:text/javascript,Date.now=(now=>()=>now()+${aheadMs})(Date.now)`;
     // a process group of its own, so that all of it can be ended
     const child = spawn("make", ["run", `KUBECONFIG=${testCluster.kubeconfig}`], {
       cwd: top,
-      env: aheadMs === 0 ? process.env : { ...process.env, NODE_OPTIONS: clock },
+      env: { ...process.env, ...env, ...(aheadMs !== 0 && { NODE_OPTIONS: clock }) },
       detached: true,
       stdio: ["ignore", "pipe", "pipe"],
     });

@@ -207,9 +207,12 @@ export function decideRollout(
   // behind a daemon that has failed for good, their turn would never come, not even for the
   // rollback that mends them
   const isStalled = fated.some(({ state, fate }) => fate === "await" && isTroubled(state));
-  const overdue = isStalled
-    ? fated.flatMap(({ state, fate }) => (fate === "last" && isTroubled(state) ? state.daemon : []))
-    : [];
+  const failing = fated.flatMap(({ state, fate }) =>
+    fate === "last" && isTroubled(state) ? state.daemon : [],
+  );
+  // two lost OSDs stop a bad change. They get its correction before a third OSD is stopped for it.
+  const mayHaveStoppedAChange = failing.length >= 2;
+  const overdue = isStalled || mayHaveStoppedAChange ? failing : [];
   const awaitQuota =
     awaited.length > 0 &&
     awaited.every(({ state }) => state.lacksQuota === true && isChanged(state));

@@ -177,6 +177,9 @@ export const mutants = [
       "suspects.includes(state)",
     ],
   ]),
+  ...inFile(`${engine}/decide.ts`, `${osds}/brake.test.ts`, [
+    ["correction-stops-a-third-osd", "a correction reaches", "failing.length >= 2", "false"],
+  ]),
   ...inFile(`${osds}/roll-out.ts`, `${osds}/brake.test.ts`, [
     [
       "restart-brake-withholds-a-cure",

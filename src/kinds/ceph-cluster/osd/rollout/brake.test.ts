@@ -49,6 +49,18 @@ test("two lost OSDs stop a change that another has survived, and its revert brin
   expect(await osdsOf(world, "good")).toEqual(nodes.map(() => "runs"));
 });
 
+test("a correction reaches the lost OSDs that are out, before it stops one that runs", async () => {
+  const world = await braked();
+  await markOsdsOut(world.ceph.admin(), [1, 2]);
+  await live(world, 30);
+
+  await edit(world, withTeam("good"));
+  await world.reconcile(key);
+
+  expect(await osdsOf(world, "good")).toHaveLength(2);
+  expect(await osdsOf(world, "bad")).toEqual(["runs"]);
+});
+
 test("the brake does not hold back the cure of an OSD that is out", async () => {
   const world = await braked();
   const cured = "rook-ceph-osd-2";

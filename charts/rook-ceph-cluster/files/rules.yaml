@@ -97,7 +97,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.8
         annotations:
           summary: All OSDs of a node of Ceph cluster {{ $labels.cluster }} are down
-          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDDown
         expr: max by (cluster, namespace, ceph_daemon) (ceph_osd_up) == 0
         for: 5m
@@ -107,7 +107,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.2
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} is down"
-          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs lacks a copy, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDNearFull
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_NEARFULL"}) == 1
         for: 5m
@@ -127,7 +127,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.6
         annotations:
           summary: An OSD of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write
-          description: "Ceph holds all writes to the pools that use a full OSD. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. To be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards. `jackdaw status` shows the details."
+          description: "Ceph blocks all writes to the pools that use a full OSD. Add disks or delete data (docs/get-space-back.md); see the use of each OSD: `ceph osd df`. To be able to delete data, raise `storage.fullRatio` of the CephCluster slightly, and lower it afterwards. `jackdaw status` shows the details."
       - alert: CephOSDBackfillFull
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_BACKFILLFULL"}) == 1
         for: 1m
@@ -571,7 +571,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.9.1
         annotations:
           summary: A pool of Ceph cluster {{ $labels.cluster }} is full, and clients cannot write to it
-          description: "Ceph holds all writes to a pool that has reached its quota, or has a full OSD. Raise `quotas` in the pool's spec, add disks, or delete data (docs/get-space-back.md); see the usage: `ceph df detail`. `jackdaw status` shows the details."
+          description: "Ceph blocks all writes to a pool that has reached its quota, or has a full OSD. Raise `quotas` in the pool's spec, add disks, or delete data (docs/get-space-back.md); see the usage: `ceph df detail`. `jackdaw status` shows the details."
       - alert: CephPoolNearFull
         expr: max by (cluster, namespace) (ceph_health_detail{name="POOL_NEARFULL"}) == 1
         for: 5m

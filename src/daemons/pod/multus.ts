@@ -3,7 +3,8 @@ import { parseJson } from "../../text.ts";
 import type { BuildContext } from "./context.ts";
 import { type TemplateParts } from "./context.ts";
 
-const annotation = "k8s.v1.cni.cncf.io/networks";
+/** The annotation in which a Pod asks Multus for networks. */
+export const networksAnnotation = "k8s.v1.cni.cncf.io/networks";
 
 type Annotations = Record<string, string>;
 
@@ -22,7 +23,7 @@ export function attachedTo(
   if (selected.length === 0 || parts.spec.hostNetwork === true) return parts;
   return {
     ...parts,
-    annotations: { ...parts.annotations, [annotation]: JSON.stringify(selected) },
+    annotations: { ...parts.annotations, [networksAnnotation]: JSON.stringify(selected) },
   };
 }
 
@@ -32,14 +33,14 @@ export function attachedTo(
  * that has the name of an interface of Ceph's.
  */
 export function mergeAnnotations(own: Annotations = {}, ofUser: Annotations = {}): Annotations {
-  const ofCeph = own[annotation];
-  const further = ofUser[annotation];
+  const ofCeph = own[networksAnnotation];
+  const further = ofUser[networksAnnotation];
   if (ofCeph === undefined || further === undefined) return { ...own, ...ofUser };
   const attached = networksIn(ofCeph);
   const others = networksIn(further).filter(
     (each) => !attached.some((taken) => taken["interface"] === each["interface"]),
   );
-  return { ...own, ...ofUser, [annotation]: JSON.stringify([...attached, ...others]) };
+  return { ...own, ...ofUser, [networksAnnotation]: JSON.stringify([...attached, ...others]) };
 }
 
 /**

@@ -7,6 +7,7 @@ import { doNotReconcileLabel } from "../labels.ts";
 import { names } from "../names.ts";
 import { sayEndingPod } from "../pod/stuck-pods.ts";
 import type { Held } from "./hold.ts";
+import type { OrderedPart } from "./ordered-part.ts";
 import type { Progress } from "./roll-out.ts";
 
 /**
@@ -42,6 +43,15 @@ function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string):
       return sayOwn(reason.why);
   }
 }
+
+const orderedParts: Readonly<Record<OrderedPart, string>> = {
+  image: "a new image",
+  keys: "new keys",
+  network: "other network settings",
+};
+
+/** Follows `its change includes`. */
+export const sayOrderedPart = (part: OrderedPart): string => orderedParts[part];
 
 /** Why a type of daemon has not reached the target version. */
 export function sayBehind(reason: BehindReason): string {

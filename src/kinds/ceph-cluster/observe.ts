@@ -100,7 +100,8 @@ export async function observe(
     act: {
       ...act,
       clock: deps.clock,
-      restarts: () => (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY)),
+      restarts: () =>
+        (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY).then((first) => first?.type)),
       release,
       tell: (note) => deps.events.record(cluster, note),
       apply: applyExcept(untouchable, act.apply),

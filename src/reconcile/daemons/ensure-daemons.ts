@@ -26,7 +26,8 @@ import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, isSettled, youngest } from "../../daemons/pod/pods.ts";
 import { isOverdue, podInTheWay } from "../../daemons/pod/stuck-pods.ts";
-import { sayHold } from "../../daemons/rollout/explain.ts";
+import { sayHold, sayOrderedPart } from "../../daemons/rollout/explain.ts";
+import { type OrderedPart, orderedPartOf } from "../../daemons/rollout/ordered-part.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
 import {
   type Deployment,
@@ -46,7 +47,9 @@ import {
   keyStatusOf,
   observeDaemons,
 } from "./child-daemons.ts";
+import { raiseInstances } from "./raise-instances.ts";
 import { releaseStuckPods } from "./release-pods.ts";
+import type { EarlierRestart } from "./restarts-before.ts";
 
 /** What a kind knows of its daemons in one pass. `Hold` is why one of them must not be stopped. */
 export interface DaemonOptions<Hold> {
@@ -84,8 +87,14 @@ export interface DaemonOptions<Hold> {
   readonly budget?: (seen: DaemonsSeen) => DaemonBudget;
 }
 
-/** A hold of the kind, or the type of daemons that restarts first, such as `osd`. */
-type AnyHold<Hold> = { readonly own: Hold } | { readonly first: string };
+/** A wait for an earlier type. `part` is what keeps a change from going ahead of an older fault. */
+interface EarlierHold {
+  readonly first: EarlierRestart;
+  readonly part?: OrderedPart;
+}
+
+/** A hold of the kind, or a wait for an earlier type. */
+type AnyHold<Hold> = { readonly own: Hold } | EarlierHold;
 
 /**
  * Creates and updates the daemons of an object, with their keys and their budget. Done once each
@@ -133,7 +142,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   await releaseStuckPods(act, { pods: ownPods, deployments, now: world.now });
 
   // one answer for keys and Deployments, so that one restart brings both a new key and a new image
-  let first: Promise<string | undefined> | undefined;
+  let first: Promise<EarlierRestart | undefined> | undefined;
   const restartsFirst = () => (first ??= act.restartsBefore(type.updateTurn));
   const keys = await ensureKeys(world, act, daemons, { ...options, seen, managed, restartsFirst });
   const withKeys = { ...seen, context: { ...context, keyGenerations: keys.generations } };
@@ -190,13 +199,13 @@ function isReportedAlone({ found }: DaemonView): boolean {
 }
 
 /**
- * What the steps of `ensureDaemons` share. `restartsFirst` returns the type of daemons that
- * restarts before these.
+ * What the steps of `ensureDaemons` share. `restartsFirst` returns what has to happen to the
+ * types before these.
  */
 interface Managed {
   readonly seen: DaemonsSeen;
   readonly managed: readonly DaemonView[];
-  readonly restartsFirst: () => Promise<string | undefined>;
+  readonly restartsFirst: () => Promise<EarlierRestart | undefined>;
 }
 
 /**
@@ -261,7 +270,7 @@ async function attempt(object: string, change: () => Promise<unknown>): Promise<
 }
 
 /** `oldest` is the image for new daemons until it is their turn in an update. */
-function rollOutDaemons<T extends KubeObject, Hold>(
+async function rollOutDaemons<T extends KubeObject, Hold>(
   { object, now }: ChildWorld<T>,
   act: Act,
   { type, deployment }: ChildDaemons<T>,
@@ -278,7 +287,19 @@ function rollOutDaemons<T extends KubeObject, Hold>(
   const views = new Map(inOrder.map((view) => [`${type.type}.${view.name}`, view]));
   const serves = ({ inCeph, pod }: Partial<DaemonView> = {}) =>
     inCeph?.isListed ?? (pod !== undefined && isReady(pod));
-  return rollOut<AnyHold<Hold>>(
+  const imageFor = (found: Deployment | undefined) =>
+    (found === undefined ? others : undefined) ??
+    seen.target ??
+    (found && imageOfDeployment(found)) ??
+    oldest;
+  const changeOf = (daemon: string) => {
+    const view = views.get(daemon);
+    if (view?.found === undefined) return undefined;
+    const wanted = deployment(seen.context, object, view.name, imageFor(view.found));
+    return { wanted, found: view.found };
+  };
+  const changed = new Set<string>();
+  const rollout = await rollOut<AnyHold<Hold>>(
     { ...seen, now, unmanaged: new Set() },
     act,
     [...views].map(([daemon, { name }]) => ({
@@ -287,33 +308,52 @@ function rollOutDaemons<T extends KubeObject, Hold>(
     })),
     {
       type,
-      imageFor: (daemon) => {
-        const found = views.get(daemon)?.found;
-        return (
-          (found === undefined ? others : undefined) ??
-          seen.target ??
-          (found && imageOfDeployment(found)) ??
-          oldest
-        );
-      },
+      imageFor: (daemon) => imageFor(views.get(daemon)?.found),
       serves: (daemon) => serves(views.get(daemon)),
       isSteady: (daemon) => views.get(daemon)?.inCeph?.transition === undefined,
       changesIdle: true,
       mayChange: true,
       asSeen: seen.isAsSeen,
-      afterChange: (daemon, change) =>
-        commitBeforeStart(act, type.user?.(daemon.slice(type.type.length + 1)) ?? daemon, change),
+      afterChange: (daemon, change) => {
+        changed.add(daemon);
+        const user = type.user?.(daemon.slice(type.type.length + 1)) ?? daemon;
+        return commitBeforeStart(act, user, change);
+      },
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
         const hold = stopping?.holdOf?.(id);
         if (hold !== undefined) return { own: hold };
         const first = input.isUrgent === true ? undefined : await input.restartsFirst();
-        if (first !== undefined) return { first };
+        const earlier = first && holdBehind(first, changeOf(daemon));
+        if (earlier !== undefined) return earlier;
         const refusal = await stopping?.refusalOf?.(id);
         return refusal === undefined ? undefined : { own: refusal };
       },
     },
   );
+  const kept = rollout.pending.filter((daemon) => !changed.has(daemon));
+  for (const change of kept.flatMap((daemon) => changeOf(daemon) ?? []))
+    await raiseInstances(act, change, seen.isAsSeen);
+  return rollout;
+}
+
+/** Why a change waits for an earlier type; undefined if it goes ahead of an older fault. */
+function holdBehind(
+  first: EarlierRestart,
+  change: Readonly<Record<"wanted" | "found", Deployment>> | undefined,
+): EarlierHold | undefined {
+  if (first.cause !== "olderFault" || change === undefined) return { first };
+  const part = orderedPartOf(change);
+  return part === undefined ? undefined : { first, part };
+}
+
+/** Follows `mds.myfs-a waits:`. */
+function sayEarlier({ first, part }: EarlierHold): string {
+  if (first.cause === "justLeft")
+    return `${first.daemon} has just gone away, and gets 5 minutes to come back`;
+  if (first.cause === "restart" || part === undefined)
+    return `the ${first.type} daemons restart first; see the CephCluster`;
+  return `its change includes ${sayOrderedPart(part)}, which the ${first.type} daemons get first; their update waits until ${first.daemon} is back`;
 }
 
 /**
@@ -391,9 +431,7 @@ function explainProgress<T extends KubeObject, Hold>(
     ? `Updating ${plural} of ${name}: ${updated} of ${total} updated`
     : `Starting ${plural} of ${name}: ${running} of ${total} running`;
   const explainHold = (hold: AnyHold<Hold>) =>
-    "own" in hold
-      ? (stopping?.explain(hold.own) ?? "")
-      : `the ${hold.first} daemons restart first; see the CephCluster`;
+    "own" in hold ? (stopping?.explain(hold.own) ?? "") : sayEarlier(hold);
   // a Deployment that the API server rejects is not being created
   const away = open.filter(({ found }) => found !== undefined || rejected === undefined);
   return [

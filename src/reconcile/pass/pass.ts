@@ -12,7 +12,7 @@ import {
   type OwnerReference,
   type Stored,
 } from "../../kube/index.ts";
-import { restartsBefore } from "../daemons/restarts-before.ts";
+import { type EarlierRestart, restartsBefore } from "../daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindEvent } from "./pass-result.ts";
 
@@ -70,8 +70,8 @@ export interface Act
    * step returns `waiting` instead. Rejects if the pass is aborted.
    */
   readonly pause: (ms: number) => Promise<void>;
-  /** The first type of daemons with a lower turn that restarts or has to. */
-  readonly restartsBefore: (turn: number) => Promise<string | undefined>;
+  /** What has to happen to the types of daemons with a lower turn; undefined if nothing. */
+  readonly restartsBefore: (turn: number) => Promise<EarlierRestart | undefined>;
 }
 
 /** The `Act` of a pass over `object` in `cluster`; `kube` and `ceph` are its guarded clients. */
@@ -111,6 +111,6 @@ export function actOf(
     },
     record,
     pause: (ms) => deps.clock.sleep(ms, signal),
-    restartsBefore: (turn) => restartsBefore(turn, deps, cluster, signal),
+    restartsBefore: (turn) => restartsBefore(turn, deps, { cluster, ceph, signal }),
   };
 }

@@ -34,6 +34,7 @@ import { mgrType } from "../pods/daemon-types.ts";
 import { ruleFieldOf } from "../pods/rule-field.ts";
 import { mgrRoleLabel, wantedMgrs } from "./build.ts";
 import { explainLostStandbys, type MgrsSeen, sayMgrHold, sayMgrs } from "./explain.ts";
+import { type MgrTurn, mayGoAheadOfMons } from "./go-ahead.ts";
 
 /** Milliseconds in which a mgr takes over and loads its modules, also on a slow node. */
 const failoverMs = 120_000;
@@ -57,22 +58,28 @@ export async function ensureMgrs(
   const ids = Array.from({ length: count }, (_, index) => daemonLetters(index));
   const { available, standbys, active } = await rolesOf(world, act, count);
   const running = (available ? 1 : 0) + standbys;
+  const wanted = wantedMgrs(context);
+  const byPlan = followPlan(plan, mgrType.type, {
+    ...world,
+    image,
+    mayChange: input.monsAreDone,
+    versions: world.ceph?.versions,
+  });
+  const { mayChange, additions }: MgrTurn = input.monsAreDone
+    ? { mayChange: true }
+    : await mayGoAheadOfMons(world, act, wanted, byPlan.imageFor);
   const rollout = await rollOut<"noStandby">(
     world,
     act,
     // the active mgr updates last: every standby updated before it can take over
-    wantedMgrs(context).toSorted(
+    wanted.toSorted(
       (a, b) => Number(a.daemon === `mgr.${active}`) - Number(b.daemon === `mgr.${active}`),
     ),
     {
       type: mgrType,
       ruleField: ruleFieldOf(context, "mgr"),
-      ...followPlan(plan, mgrType.type, {
-        ...world,
-        image,
-        mayChange: input.monsAreDone,
-        versions: world.ceph?.versions,
-      }),
+      ...byPlan,
+      mayChange,
       serves: (daemon) =>
         available &&
         (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
@@ -93,10 +100,11 @@ export async function ensureMgrs(
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
   const outcome = withRejections(
-    unlessStalled(outcomeOf(world, seen, input.monsAreDone), rollout),
+    unlessStalled(outcomeOf(world, seen, mayChange), rollout),
     "UpdatingMgrs",
     rollout.rejected,
   );
+  if (additions !== undefined) return { outcome, additions };
   const isOnlyAway =
     outcome.state === "waiting" &&
     outcome.reason === "StartingMgrs" &&
@@ -166,12 +174,12 @@ async function hasStandby(
   return standbys > replaced.filter((name) => name !== active).length;
 }
 
-function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome {
+function outcomeOf(world: World, seen: MgrsSeen, mayChange: boolean): Outcome {
   const { ids, running, rollout } = seen;
   const allServe = running >= ids.length;
   if (allServe && rollout.pending.length === 0 && rollout.held === undefined) return done;
   // the step before reports daemons that wait for their turn
-  if (rollout.held !== undefined && allServe && !monsAreDone) return notYet;
+  if (rollout.held !== undefined && allServe && !mayChange) return notYet;
   if (rollout.held !== undefined && allServe)
     return heldOutcome(
       { reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold },

@@ -18,7 +18,7 @@ import { apps, names } from "../pass/names.ts";
 import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { World } from "../pass/world.ts";
 import { monType } from "../pods/daemon-types.ts";
-import { type HoldReason, isRemoved, lostAt } from "./decide.ts";
+import { type HoldReason, isRemoved, lostAt, makingRoom } from "./decide.ts";
 import type { DifferingMon } from "./differences.ts";
 import type { MonHold } from "./hold.ts";
 import { asRequested, sayOutdated, sayWayOut } from "./network/explain-network.ts";
@@ -378,7 +378,9 @@ function sayAway(findings: MonFindings): string[] {
   const shared: Troubled[] = [];
   const single: string[] = [];
   for (const mon of placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? [])) {
-    const at = plan.seen === undefined ? undefined : lostAt(plan.seen, mon);
+    // a mon that is stopped for its successor stays until that one is in quorum, however long
+    const hasSuccessor = makingRoom(plan.views, placed).includes(mon.id);
+    const at = plan.seen === undefined || hasSuccessor ? undefined : lostAt(plan.seen, mon);
     const next =
       at === undefined || at <= world.now || isRestarting(findings, mon)
         ? ""

@@ -14,6 +14,7 @@ import type { PlacedMon } from "../pass/placed-mon.ts";
 import type { ClusterEvent } from "../pass/reasons.ts";
 import type { DaemonInputs } from "../pass/versions.ts";
 import type { World } from "../pass/world.ts";
+import { absentMonOf, explainWaitForMon } from "../pods/absent-mon.ts";
 import { placementOf } from "../pods/placement.ts";
 import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
 import { storageNodes } from "../storage/storage-nodes.ts";
@@ -193,6 +194,7 @@ export async function ensureOsds(
   await removeLeftovers(world, act, existing, { ...inspected, found, refused });
   return {
     outcome: outcomeOfOsds(findings),
+    additions: waitForMon(findings),
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
     notes: eventsOf(findings),
     warnings: [
@@ -210,6 +212,12 @@ export async function ensureOsds(
     ],
     remarks: remarksOn(findings, inspected, existing),
   };
+}
+
+/** The sentence about a change that waits for an absent mon; none without such a change. */
+function waitForMon({ world, rollout, isDue }: OsdFindings): string[] {
+  const mon = isDue || rollout.progress === undefined ? undefined : absentMonOf(world);
+  return mon === undefined ? [] : [explainWaitForMon("OSDs", mon)];
 }
 
 function remarksOn(

@@ -1,0 +1,26 @@
+import { daemonFinder } from "../../../daemons/image/daemon-images.ts";
+import { sayOrderedPart } from "../../../daemons/rollout/explain.ts";
+import { absencesOf } from "../../../daemons/rollout/older-fault.ts";
+import type { OrderedPart } from "../../../daemons/rollout/ordered-part.ts";
+import type { World } from "../pass/world.ts";
+import { monType } from "./daemon-types.ts";
+
+/**
+ * A mon that stays away for another reason than its last change, such as `mon.c`. Undefined without
+ * one, and while a change has kept any mon from coming back.
+ */
+export function absentMonOf({ deployments, now }: World): string | undefined {
+  const find = daemonFinder([monType]);
+  const mons = deployments.flatMap((found) => {
+    const id = find(found)?.id;
+    return id === undefined ? [] : [{ daemon: `${monType.type}.${id}`, found }];
+  });
+  const { older, failed } = absencesOf(mons, now);
+  return failed.length === 0 ? older[0] : undefined;
+}
+
+/** For daemons whose change waits for an absent mon; `part` is why they cannot go ahead. */
+export function explainWaitForMon(kind: "mgrs" | "OSDs", mon: string, part?: OrderedPart): string {
+  const includes = part === undefined ? "" : ` includes ${sayOrderedPart(part)}, and`;
+  return `Updating ${kind}: their change${includes} waits until ${mon} is back`;
+}

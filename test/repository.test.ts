@@ -6,9 +6,10 @@ import { parse } from "yaml";
 import { commands } from "../src/cli/commands/index.ts";
 import { descriptionOf, entries } from "../src/cli/frame/help.ts";
 import { version } from "../src/version.ts";
-import { printedAddresses } from "./releases/printed-addresses.ts";
 import { releases } from "./releases/releases.ts";
 import { commandBlocks } from "./support/command-blocks.ts";
+import { printedAddresses } from "./support/old-addresses.ts";
+import { headingAnchorsIn, withoutCode } from "./support/page-anchors.ts";
 import { referencePages } from "./support/reference-pages.ts";
 import { testedCommands } from "./support/tested-commands.ts";
 
@@ -88,21 +89,6 @@ describe("what a visitor and a tool read of the repository", () => {
   });
 });
 
-/** Anchors of a page: those that GitHub derives from its headings, and those of former headings. */
-function anchorsOf(page: string): Set<string> {
-  const prose = withoutCode(textOf(page));
-  const derived = [...prose.matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) =>
-    text
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}\s_-]/gu, "")
-      .replaceAll(" ", "-"),
-  );
-  const former = [...prose.matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id = ""]) => id);
-  return new Set([...derived, ...former]);
-}
-
-const withoutCode = (text: string) => text.replaceAll(/^ *```[\s\S]*?^ *```$/gm, "");
-
 /** Relative links of a page that lead to no file or no heading. */
 function brokenLinks(page: string): string[] {
   const links = [...withoutCode(textOf(page)).matchAll(/\]\(([^)\s]+)\)/g)].map(
@@ -114,7 +100,8 @@ function brokenLinks(page: string): string[] {
 function leadsSomewhere(page: string, link: string): boolean {
   const [path = "", anchor] = link.split("#");
   const target = path === "" ? page : normalize(join(dirname(page), path));
-  return isThere(target) && (anchor === undefined || anchorsOf(target).has(anchor));
+  if (!isThere(target)) return false;
+  return anchor === undefined || headingAnchorsIn(textOf(target)).includes(anchor);
 }
 
 const isThere = (path: string) => existsSync(join(top, path));
@@ -125,6 +112,12 @@ describe("the pages", () => {
     expect(pages.flatMap((page) => brokenLinks(page).map((link) => `${page}: ${link}`))).toEqual(
       [],
     );
+  });
+
+  test("have no warning box inside a list or a quote, where GitHub shows its marker as text", () => {
+    const nested = /^(?!> \[!).*> \[![A-Z]+\]$/m;
+
+    expect(pages.filter((page) => nested.test(withoutCode(textOf(page))))).toEqual([]);
   });
 
   test("name only files and make targets that exist", () => {
@@ -198,14 +191,11 @@ describe("the pages", () => {
 
   test("are all in the index, which README.md links", () => {
     const unlisted = docs.filter((name) => !textOf("docs/README.md").includes(`](${name})`));
-    const forwards = (name: string) => textOf(`docs/${name}`).includes("<!-- forwards:");
+    const forwards = (name: string) =>
+      (printedAddresses[`docs/${name}`] ?? `docs/${name}`) !== `docs/${name}`;
 
     expect(unlisted.filter((name) => !forwards(name))).toEqual(["README.md"]);
     expect(textOf("README.md")).toContain("](docs/README.md)");
-  });
-
-  test("that the messages, alerts, help, manifests and charts of a release name exist", () => {
-    expect(printedAddresses.filter((address) => !leadsSomewhere("README.md", address))).toEqual([]);
   });
 
   test("that the code, the manifests and the charts name exist", () => {

@@ -1,44 +1,20 @@
-// Messages, alerts and bookmarks name pages and sections that have moved. The Markdown at such an
-// address links to the topic; the site goes there by itself.
-import { dirname, join } from "node:path";
-import GithubSlugger from "github-slugger";
-import { manualPages, placeOf, textOf } from "./pages.mjs";
+// Releases print addresses of pages and sections that have moved. The Markdown at such an address
+// links to the topic; the site goes there by itself.
+import { placeOf, textOf } from "./pages.mjs";
 
-/** These pages have moved as a whole, to the page of their first link. */
-export const movedPages = manualPages().filter((page) => textOf(page).includes("<!-- forwards:"));
-/** The sections of these pages have moved. Each has left an anchor before the link to its place. */
-const overviews = ["disasters", "disks", "operating", "troubleshooting"].map(
-  (name) => `docs/${name}.md`,
-);
+/** Pairs of an old address, and the address that its topic has now. */
+export const moves = Object.entries(
+  JSON.parse(textOf("test/releases/printed-addresses.json")),
+).filter(([old, now]) => old !== now);
 
-const link = /\]\((?<path>[^)#]+)(?:#(?<section>[^)]+))?\)/;
-const anchor = /<a id="([^"]+)">/g;
+/** These pages have moved as a whole. */
+export const movedPages = moves.map(([old]) => old).filter((old) => !old.includes("#"));
 
-function sectionsOf(page) {
-  const slugger = new GithubSlugger();
-  const headings = [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, text]) => slugger.slug(text));
-  return [...headings, ...[...textOf(page).matchAll(anchor)].map(([, name]) => name)];
-}
-
-/** The page and the section of the first link in `text`, which is a part of the page `from`. */
-function firstLinkIn(text, from) {
-  const { path, section } = link.exec(text).groups;
-  return { page: join(dirname(from), path), section };
-}
-
-const addressOf = (page, base) => base + placeOf(page).replace(/\.md$/, ".html");
-
-/** The present address of each former section of an overview, by the `location.hash` that names it. */
-function movedSectionsOf(overview, base) {
-  const text = textOf(overview);
-  const entries = [...text.matchAll(anchor)].map(({ 1: name, index }) => {
-    const linked = firstLinkIn(text.slice(index), overview);
-    // several anchors share a link, and most sections have kept their names
-    const section = sectionsOf(linked.page).includes(name) ? name : linked.section;
-    const address = addressOf(linked.page, base);
-    return [`#${name}`, section === undefined ? address : `${address}#${section}`];
-  });
-  return Object.fromEntries(entries);
+/** An address in the repository as one of the site, which is served below the path `base`. */
+export function onSite(address, base) {
+  const [page, anchor] = address.split("#");
+  const path = base + placeOf(page).replace(/\.md$/, ".html");
+  return anchor === undefined ? path : `${path}#${anchor}`;
 }
 
 /**
@@ -46,11 +22,15 @@ function movedSectionsOf(overview, base) {
  * address, so that the browser's "Back" leaves the site. Undefined if nothing has left the page.
  */
 export function forwardingScriptOf(page, base) {
-  if (movedPages.includes(page)) {
-    const address = addressOf(firstLinkIn(textOf(page), page).page, base);
-    return `location.replace(${JSON.stringify(address)} + location.hash)`;
-  }
-  if (!overviews.includes(page)) return undefined;
-  const moved = JSON.stringify(movedSectionsOf(page, base));
-  return `{ const address = ${moved}[location.hash]; if (address) location.replace(address) }`;
+  const byHash = moves
+    .filter(([old]) => old.split("#")[0] === page)
+    .map(([old, now]) => [old.slice(page.length), onSite(now, base)]);
+  if (byHash.length === 0) return undefined;
+  // the other sections of a page that has moved keep their names
+  const otherwise = movedPages.includes(page) ? `moved[""] + location.hash` : "undefined";
+  return `{
+    const moved = ${JSON.stringify(Object.fromEntries(byHash))};
+    const address = moved[location.hash] ?? ${otherwise};
+    if (address) location.replace(address);
+  }`;
 }

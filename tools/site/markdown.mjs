@@ -1,7 +1,7 @@
 // Makes VitePress read Markdown as GitHub does.
 import { slug } from "github-slugger";
 
-/** The only HTML that pages use: comments, line breaks, and anchors that a heading once had. */
+/** The only HTML that pages use: comments, line breaks, and the anchors of old addresses. */
 const meantAsHtml = /^(?:<!--|<br ?\/?>$|<a (?:id|name)="[^"]+">$|<\/a>$)/;
 
 /** Vue would take `{{ }}` for an expression. */

@@ -7,6 +7,7 @@ import { extname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
 import { createMarkdownRenderer } from "vitepress";
+import { moves, onSite } from "./forwards.mjs";
 import { markdown } from "./markdown.mjs";
 import { unlisted } from "./navigation.mjs";
 import { manualPages, placeOf, textOf, top } from "./pages.mjs";
@@ -136,15 +137,8 @@ for (const [words, section] of [
 }
 
 for (const [former, present] of [
-  ["volumes.html", "storage/volumes.html"],
+  ...moves.map((pair) => pair.map((address) => onSite(address, ""))),
   ["volumes.html#resize-a-pvc", "storage/volumes.html#resize-a-pvc"],
-  ["disasters.html#which-store-counts", "recover/refusals.html#which-store-counts"],
-  [
-    "disasters.html#a-deleted-claim",
-    "recover/cancel-a-deletion.html#a-deleted-pvc-of-a-mon-or-an-osd",
-  ],
-  ["troubleshooting.html#it-is-slow", "troubleshoot/slow.html"],
-  ["operating.html#what-to-save", "operate/back-up.html#what-to-save"],
   ["disasters.html#disasters", "disasters.html#disasters"],
 ]) {
   test(`the address ${former} leads to ${present}`, () =>
@@ -200,6 +194,15 @@ test("on a phone, the menu leads to pages that are no wider than the screen", ()
       assert.ok(width <= phone.width, `${name} is ${width} pixels wide`);
     }
   }));
+
+test("a warning between two steps is a box, and the steps keep their numbers", async () => {
+  const md = await createMarkdownRenderer(top, markdown);
+  const html = md.render("1. Look.\n\n> [!WARNING]\n> This deletes data.\n\n2. Delete.\n");
+
+  assert.match(html, /<div class="warning custom-block github-alert">.*This deletes data/s);
+  assert.match(html, /<ol start="2">/);
+  assert.doesNotMatch(html, /\[!WARNING\]/);
+});
 
 test("placeholders and braces stay text, and anchors are GitHub's", async () => {
   const md = await createMarkdownRenderer(top, markdown);

@@ -394,7 +394,7 @@ export const catalog = {
   "CSI drivers": {
     DriverMissing: {
       meaning: "A StorageClass of the cluster names a driver that Kubernetes lacks.",
-      remedy: "[Install the drivers](../install.md#volumes-in-pods).",
+      remedy: "[Install the drivers](../install.md#the-csi-drivers).",
     },
     DriverDown: {
       meaning:
@@ -408,7 +408,8 @@ export const catalog = {
     },
     DriverHangs: {
       meaning: "A call of the driver has not returned, and Ceph serves the pool.",
-      remedy: "See [A call hangs](../troubleshoot/volume-problems.md#a-call-hangs).",
+      remedy:
+        "See [A call hangs](../troubleshoot/volume-problems.md#a-call-hangs-deadlineexceeded-or-an-operation-already-exists).",
     },
     DriverBlocklisted: {
       meaning: "Ceph has blocklisted the client that the driver uses.",

@@ -108,6 +108,24 @@ describe.each([
     expect(await changed(world, type)).toBe(0);
   });
 
+  test("no daemon stops after an eviction just before the budget closes", async () => {
+    const world = await settled();
+    await edit(world, type);
+    const evictions: boolean[] = [];
+    // the dry run of the Deployment is the last request before that
+    world.sim.store.setWebhook(({ kind }, object) => {
+      if (kind === "Deployment" && JSON.stringify(object).includes('"team"')) {
+        world.sim.store.setWebhook(undefined);
+        evictions.push(evictLast(world, type));
+      }
+      return object;
+    });
+
+    await world.reconcile(request);
+
+    expect([evictions, await changed(world, type)]).toEqual([[true], 0]);
+  });
+
   test("no eviction follows the stop, until the daemon is back", async () => {
     const world = await settled();
     await edit(world, type);

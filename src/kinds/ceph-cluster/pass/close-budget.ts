@@ -33,18 +33,21 @@ export async function closeBudgetForStop(
 ): Promise<boolean> {
   const { namespace } = world.context;
   const countedOn = world.pods.filter((pod) => appOf(pod) === budget.app && isReady(pod));
-  const hasEviction = (found: PodDisruptionBudget | undefined) =>
-    countedOn.some(({ metadata }) => found?.status?.disruptedPods?.[metadata.name] !== undefined);
+  const areAllThere = async (found: PodDisruptionBudget | undefined) => {
+    const evicted = found?.status?.disruptedPods ?? {};
+    const pods = await act.live.list(Pod, { namespace, labels: appLabels(budget.app, namespace) });
+    const ready = new Set(pods.filter(isReady).map(({ metadata }) => metadata.uid));
+    return countedOn.every(
+      ({ metadata }) => ready.has(metadata.uid) && !(metadata.name in evicted),
+    );
+  };
 
   const found = await act.live.get(PodDisruptionBudget, { namespace, name: budget.name });
-  if (hasEviction(found)) return false;
+  // otherwise each pass with an old cache would close the budget, and open it again
+  if (!(await areAllThere(found))) return false;
   const isOpen = isOwnedBy(found, world.context.owner.uid) && found?.spec?.maxUnavailable !== 0;
-  if (isOpen && (await replacesPod(act, batch)) && hasEviction(await close(world, act, budget)))
-    return false;
-
-  const pods = await act.live.list(Pod, { namespace, labels: appLabels(budget.app, namespace) });
-  const ready = new Set(pods.filter(isReady).map(({ metadata }) => metadata.uid));
-  return countedOn.every(({ metadata }) => ready.has(metadata.uid));
+  if (!isOpen || !(await replacesPod(act, batch))) return true;
+  return areAllThere(await close(world, act, budget));
 }
 
 /** A policy may reject the change in each pass. The budget must not close and open each time. */

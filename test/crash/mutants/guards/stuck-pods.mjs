@@ -50,14 +50,15 @@ export const mutants = [
     ["eviction-leaves-a-daemon-back", "is being deleted is not back", " && own.some(isReady)", ""],
   ]),
   ...inFile(`${cluster}/pass/close-budget.ts`, restarts, [
-    ["eviction-after-a-stop", "no eviction follows", "if (isOpen && ", "if (false && "],
-    ["eviction-before-a-stop", "during the pass", "ready.has(metadata.uid)", "true"],
+    ["eviction-after-a-stop", "no eviction follows", "if (!isOpen || ", "if (true || "],
     [
-      "eviction-in-the-budget-only",
-      "only the budget shows",
-      "?.[metadata.name] !== undefined",
-      "?.[metadata.name] === null",
+      "eviction-before-the-closing",
+      "just before the budget closes",
+      "return areAllThere(await close(world, act, budget));",
+      "return (await close(world, act, budget)) !== null;",
     ],
+    ["eviction-before-a-stop", "during the pass", "ready.has(metadata.uid)", "true"],
+    ["eviction-in-the-budget-only", "only the budget shows", " && !(metadata.name in evicted)", ""],
   ]),
   ...inFile(`${engine}/is-restarting.ts`, restarts, [
     [

@@ -11,7 +11,7 @@ const harmless: ReadonlySet<string> = new Set(
     "range rolename strategy tiebreaker_mon ttl username who",
     // OSDs and pools
     "app args class erasure_code_profile field flags id ids pgid pool pool2 pool_type profile",
-    "release root rule second_type type var",
+    "first_class release root rule sub_type type var",
     // RBD, NFS and NVMe-oF
     "direction group image_id image_id_spec image_spec interval level_spec mode namespace",
     "namespaces node objname remote_namespace start_time uuid",
@@ -23,6 +23,7 @@ const harmless: ReadonlySet<string> = new Set(
     "Action Name TopicArn account-id bucket data-extra-pool data-pool display-name endpoints",
     "index-pool method notification op-mask placement-id quota-type rgw-realm rgw-zone",
     "rgw-zonegroup storage-class store uid user-caps",
+    "default-placement default-storage-class key-type placement-tags",
   ].flatMap((line) => line.split(" ")),
 );
 

@@ -15,18 +15,19 @@ export interface CommandBlock {
 export function commandBlocks(page: string): CommandBlock[] {
   const text = readFileSync(new URL(`../../${page}`, import.meta.url), "utf8");
   const parts = text.matchAll(
-    /^#+ (?<heading>.+)$|^(?<indent> *)```sh\n(?<commands>[\s\S]*?)^ *```$(?:\n\n```text\n(?<printed>[\s\S]*?)^```$)?|^ *```\w+\n[\s\S]*?^ *```$/gm,
+    /^#+ (?<heading>.+)$|^(?<indent> *)```sh\n(?<commands>[\s\S]*?)^ *```$(?:\n\n *```text\n(?<printed>[\s\S]*?)^ *```$)?|^ *```\w+\n[\s\S]*?^ *```$/gm,
   );
   const blocks: CommandBlock[] = [];
   let section = "";
   for (const { groups = {} } of parts) {
     const { heading, indent = "", commands, printed } = groups;
     if (heading !== undefined) section = heading;
+    const unindented = (block: string) => block.replaceAll(new RegExp(`^${indent}`, "gm"), "");
     if (commands !== undefined)
       blocks.push({
         section,
-        printed,
-        commands: commands.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
+        printed: printed === undefined ? undefined : unindented(printed),
+        commands: unindented(commands),
       });
   }
   return blocks;

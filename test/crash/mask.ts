@@ -147,7 +147,11 @@ const nameOf = (object: SimObject): string =>
 /** `rook-ceph-mon-a` of the Pod `rook-ceph-mon-a-5158c6562e-26dd4`, whose name ends by chance. */
 export function ownerNameOf(object: SimObject): string {
   const owner = object.metadata.ownerReferences?.find((o) => o.controller === true);
-  if (owner === undefined) return object.metadata.name ?? "";
+  const { name = "", labels } = object.metadata;
+  // a released Pod has lost its ReplicaSet
+  const hash = labels?.["pod-template-hash"];
+  if (owner === undefined)
+    return hash === undefined ? name : name.replace(new RegExp(`-${hash}-.*`), "");
   return owner.kind === "ReplicaSet"
     ? owner.name.slice(0, owner.name.lastIndexOf("-"))
     : owner.name;

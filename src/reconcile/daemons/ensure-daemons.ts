@@ -37,7 +37,7 @@ import {
   Node,
   PodDisruptionBudget,
 } from "../../kube/index.ts";
-import { done, recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
+import { recheck, recheckDelay, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
 import { unlessStalled, withRejections } from "../pass/with-rejections.ts";
 import {
@@ -139,7 +139,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
   const managed = all.filter(({ name }) => !seen.unmanaged.has(name));
   const deployments = managed.flatMap(({ found }) => found ?? []);
   const ownPods = deployments.flatMap((each) => selectedBy(seen.pods, each));
-  await releaseStuckPods(act, { pods: ownPods, deployments, now: world.now });
+  const released = await releaseStuckPods(act, { pods: ownPods, deployments, now: world.now });
 
   // one answer for keys and Deployments, so that one restart brings both a new key and a new image
   let first: Promise<EarlierRestart | undefined> | undefined;
@@ -175,7 +175,7 @@ export async function ensureDaemons<T extends KubeObject, R extends string, Hold
         `The ${plural} of ${world.name} get new keys after the daemons before them; see the CephCluster`,
         recheck.slowWork,
       )
-    : done;
+    : released;
   const outcome =
     open.length === 0
       ? settled

@@ -1,23 +1,16 @@
-import { isDeepStrictEqual } from "node:util";
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { judgeCopies } from "../../ceph/pg-copies.ts";
 import { type DaemonImage, imageFinder } from "../../daemons/image/daemon-images.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
-import { applier } from "../../daemons/names.ts";
 import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { isReturning, wasJustChanged } from "../../daemons/rollout/is-returning.ts";
 import { compared } from "../../daemons/rollout/observe.ts";
 import { absencesOf } from "../../daemons/rollout/older-fault.ts";
 import { orderedPartOf } from "../../daemons/rollout/ordered-part.ts";
-import {
-  Deployment,
-  hasPredecessor,
-  type Kube,
-  rejectionOf,
-  type Stored,
-} from "../../kube/index.ts";
+import { wouldChange } from "../../daemons/rollout/would-change.ts";
+import { Deployment, type Kube, type Stored } from "../../kube/index.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
 /** Why the daemons of a type do not have their turn. `type` is the earlier type, such as `osd`. */
@@ -143,28 +136,4 @@ async function firstChangingType(
   for (const [type, [first]] of Map.groupBy(changes, (each) => each.type))
     if (first !== undefined && (await wouldChange(kube, first))) return type;
   return undefined;
-}
-
-/**
- * Whether applying the wanted Deployment would replace the Pod. An admission webhook may revert the
- * change, or a policy reject it: then the roll-out of its type goes on without it, and no other
- * type may wait for it.
- */
-async function wouldChange(
-  kube: Pick<Kube, "apply">,
-  { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
-): Promise<boolean> {
-  // an apply alone does not remove the fields of a predecessor, nor those of an object without
-  // field managers
-  if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0)
-    return true;
-  let isChanged = false;
-  await rejectionOf(async () => {
-    const { spec } = await kube.apply(Deployment, wanted, {
-      fieldManager: applier.fieldManager,
-      dryRun: true,
-    });
-    isChanged = !isDeepStrictEqual(spec?.template, found.spec?.template);
-  });
-  return isChanged;
 }

@@ -126,6 +126,20 @@ describe.each([
     expect([evictions, await changed(world, type)]).toEqual([[true], 0]);
   });
 
+  test("no daemon stops after a user has deleted a Pod during the pass", async () => {
+    const world = await settled();
+    await edit(world, type);
+    const pods = await world.kube.list(Pod, { labels: { app: `rook-ceph-${type}` } });
+    world.ceph.intercept(({ prefix }, when) => {
+      if (prefix !== `${type} ok-to-stop` || when !== "before") return;
+      for (const pod of pods.slice(-1)) typedStore(world.sim.store).remove(Pod, pod);
+    });
+
+    await world.reconcile(request);
+
+    expect(await changed(world, type)).toBe(0);
+  });
+
   test("no eviction follows the stop, until the daemon is back", async () => {
     const world = await settled();
     await edit(world, type);

@@ -57,7 +57,7 @@ export const mutants = [
       "return areAllThere(await close(world, act, budget));",
       "return (await close(world, act, budget)) !== null;",
     ],
-    ["eviction-before-a-stop", "during the pass", "ready.has(metadata.uid)", "true"],
+    ["eviction-before-a-stop", "has deleted a Pod", "ready.has(metadata.uid)", "true"],
     ["eviction-in-the-budget-only", "only the budget shows", " && !(metadata.name in evicted)", ""],
   ]),
   ...inFile(`${engine}/is-restarting.ts`, restarts, [

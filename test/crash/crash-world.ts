@@ -33,6 +33,7 @@ import { createVirtualClock, type VirtualClock } from "../../src/simkube/virtual
 import { crdDefinitions } from "../kinds/generated/crds.ts";
 import { giveHomeRights, giveOperatorRights, operatorAccount } from "../support/give-rights.ts";
 import { watchInvariants } from "./invariants.ts";
+import { watchLog } from "./log-invariants.ts";
 import { watchSwallowedErrors } from "./swallowed-errors.ts";
 import { tapCeph } from "./tap.ts";
 
@@ -87,6 +88,8 @@ export interface CrashWorld {
   /** Whether the fault has come. */
   faultHasCome(): boolean;
   violations(): readonly string[];
+  /** The messages that passes have logged at `info`, in order. */
+  linesOfPasses(): readonly string[];
   /**
    * Starts one, or two where the fault asks for them; they look again by themselves as the world's
    * options say, unless told here.
@@ -197,15 +200,23 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
   if (from === undefined) furnish(user, { operatorNamespace, hostnames });
 
   const swallowed = watchSwallowedErrors(testbed.violated);
-  const waistOf = (process: SimProcess): Waist => ({
-    kube: tapKube(invariants.kube(operatorsKube), process, interference, journal),
-    connect: () => tapCeph(sim.ceph, process, { interference, journal, given: swallowed.given }),
-    log: swallowed.hearing(invariants.log),
-  });
+  const logs = watchLog(sim, clock, testbed.violated);
+  const waistOf = (process: SimProcess): Waist => {
+    const logged = logs.ofProcess();
+    const judged = logged.belowFaults(invariants.kube(operatorsKube));
+    const listeners = { interference, journal, given: swallowed.given };
+    return {
+      kube: logged.aboveFaults(tapKube(judged, process, interference, journal)),
+      connect: () => logged.ceph(tapCeph(sim.ceph, process, listeners)),
+      log: logged.log(swallowed.hearing(invariants.log)),
+    };
+  };
   const writes = new WeakSet<CephCommand>();
   sim.ceph.intercept((command, when, _options, { namespace }) => {
     if (when === "before" && isWrite(command, sim.ceph.state(namespace))) writes.add(command);
-    if (when === "after" && writes.has(command)) testbed.changed();
+    if (when !== "after" || !writes.has(command)) return;
+    testbed.changed();
+    logs.commandRan(command);
   });
   const invariants = watchInvariants(
     sim,
@@ -226,8 +237,10 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
     faultHasCome: () => interference.hasCome(),
     violations: () => {
       invariants.check();
+      logs.check();
       return testbed.violations();
     },
+    linesOfPasses: logs.linesOfPasses,
     onPause: testbed.onPause,
     startOperator: (how) => {
       intervals = how ?? intervals;

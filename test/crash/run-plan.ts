@@ -69,8 +69,11 @@ export async function runPlan(
   const end = endStateOf(world.sim, movedTimes);
   const unmet = judgeEnd(world, workload);
   problems.push(...unmet);
+  const linesBeforeRest = world.linesOfPasses().length;
   const readsAtRest = fault.type === "none" ? await readsOfAMinute(world, problems) : undefined;
   problems.push(...(await judgeRestart(world, fault.type === "none")));
+  const [lineAtRest] = world.linesOfPasses().slice(linesBeforeRest);
+  if (lineAtRest !== undefined) problems.push(`the operator logs at rest: ${lineAtRest}`);
   return {
     end,
     tally: counted,

@@ -12,6 +12,7 @@ import type { SimCluster } from "../../src/simceph/sim-cluster.ts";
 import { fieldsOf } from "../../src/simkube/api/sim-object.ts";
 import { typedStore } from "../../src/simkube/controllers/sim-kinds.ts";
 import type { OperatorWrite } from "./operator-waist.ts";
+import { watchPrivateValues } from "./private-values.ts";
 
 /**
  * Whatever looks like a key of cephx: its type as a little-endian number, then time and bytes, in
@@ -61,13 +62,20 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
     for (const secret of known)
       if (text.includes(secret)) return say(`there is a key or password in ${where}`);
   };
+  const privateValues = watchPrivateValues(sim);
+  /** For what people read: a log, a status or an event. */
+  const judgeReport = (where: string, text: string): void => {
+    judge(where, text);
+    for (const value of privateValues())
+      if (text.includes(value)) return say(`there is a secret value in ${where}`);
+  };
   const hearEntry = (
     level: string,
     message: string,
     fields: LogFields | undefined,
     bound: LogFields,
   ): void => {
-    judge(
+    judgeReport(
       `the log: ${level} ${message.slice(0, 60)}`,
       `${message} ${textOf({ ...bound, ...fields })}`,
     );
@@ -80,13 +88,16 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
     warn: (message, fields) => hearEntry("warn", message, fields, bound),
     error: (message, fields) => hearEntry("error", message, fields, bound),
     child: (fields) => logger({ ...bound, ...fields }),
+    // only the lines that time steps are left out; they have no text but names and reasons
+    isEnabled: (level) => level !== "debug",
   });
   return {
-    hearWrite: ({ verb, kind, key: { name }, content }) => {
+    hearWrite: ({ verb, kind, key: { name }, subresource, content }) => {
       if (content === undefined) return;
       if (kind.kind === Secret.kind) learn(content);
       const shown = kind.kind === Secret.kind ? fieldsOf(content)["metadata"] : content;
-      judge(
+      const isReport = subresource === "status" || kind.kind === "Event";
+      (isReport ? judgeReport : judge)(
         `${kind.kind} ${kind.kind === "Event" ? "" : name} (${verb})`,
         JSON.stringify(shown ?? ""),
       );

@@ -29,7 +29,7 @@ function hasNewValues(world: CrashWorld): string | undefined {
     nearfull: osdRatios.nearfull,
     deviceClass: osds.get(0)?.deviceClass,
   };
-  const wanted = { days: "604800", contact: "someone", nearfull: 0.7, deviceClass: "fast" };
+  const wanted = { days: "604800", contact: "ann@example.org", nearfull: 0.7, deviceClass: "fast" };
   return JSON.stringify(found) === JSON.stringify(wanted)
     ? undefined
     : `Ceph has ${JSON.stringify(found)}`;
@@ -86,7 +86,7 @@ export const fieldWorkloads: readonly Workload[] = [
         apiVersion: "v1",
         kind: "Secret",
         metadata: { namespace, name: "options" },
-        data: { contact: Buffer.from("someone").toString("base64") },
+        data: { contact: Buffer.from("ann@example.org").toString("base64") },
       }),
     act: (world) =>
       setClusterSpec(world, {

@@ -1,0 +1,86 @@
+const passLog = "src/reconcile/pass/with-pass-log.test.ts";
+const undone = "src/reconcile/status/undone-change.test.ts";
+const edit = { file: "src/daemons/rollout/undone-edit.ts", test: undone, named: "a Deployment" };
+
+/** The log has every change and no secret, and no Warning blames a user wrongly. */
+export const mutants = [
+  {
+    name: "log-lacks-commands",
+    what: "commands that change Ceph get no line",
+    file: "src/reconcile/pass/with-pass-log.ts",
+    find: "logCommands(connector.connect(identity), log)",
+    put: "connector.connect(identity)",
+    workload: "create-client",
+    plan: "none",
+  },
+  {
+    name: "log-lacks-writes",
+    what: "writes to Kubernetes get no line",
+    file: "src/reconcile/pass/with-pass-log.ts",
+    find: "logWrites(deps.kube, log, explainUpdate)",
+    put: "deps.kube",
+    workload: "create-client",
+    plan: "none",
+  },
+  {
+    name: "log-lacks-unanswered-commands",
+    what: "a command that takes effect and then times out counts as refused",
+    file: "src/ceph/log-commands.ts",
+    find: "isCephError(error) && !isUnclear",
+    put: "isCephError(error)",
+    workload: "create-client",
+    plan: "command:timeOutAfter",
+  },
+  {
+    name: "log-repeats-pins",
+    what: "the pins that each pass sets are logged at info",
+    file: "src/kinds/ceph-filesystem-subvolume-group/reconcile.ts",
+    find: "isRepeated: wasReady(object)",
+    put: "isRepeated: false",
+    workload: "take-away-quota-and-pin-of-subvolumegroup",
+    plan: "none",
+  },
+  {
+    name: "log-shows-all-arguments",
+    what: "the log has a command with the value from a Secret",
+    file: "src/ceph/log-commands.ts",
+    find: "describeCommand(command, options)",
+    put: "`${describeCommand(command, options)} ${JSON.stringify(command)}`",
+    workload: "change-what-ceph-stores",
+    plan: "none",
+  },
+  {
+    name: "status-has-raw-errors",
+    what: "the error of a step goes into the status with its password",
+    file: "src/reconcile/pass/steps.ts",
+    find: "redactText(error instanceof Error ? error.message : String(error))",
+    put: "String(error)",
+    test: passLog,
+    named: "a password",
+  },
+  {
+    name: "evidence-only-in-an-event",
+    what: "the evidence for a destruction is lost with its event",
+    file: "src/reconcile/pass/pass.ts",
+    find: 'event.type === "Warning" ? "warn" : "info"',
+    put: '"debug"',
+    test: passLog,
+    named: "the evidence",
+  },
+  {
+    name: "warns-of-a-new-spec",
+    what: "a setting that follows a new spec counts as set back",
+    file: "src/reconcile/status/undone-change.ts",
+    find: "if (!wasReady(object)) return;",
+    put: "",
+    test: undone,
+    named: "a new spec",
+  },
+  {
+    ...edit,
+    name: "warns-of-an-old-edit",
+    what: "a field that a user added long ago counts as an edit when the operator begins to set it",
+    find: "(timeOf(time) ?? 0) >= lastReadyAt - noticedMs",
+    put: "true",
+  },
+];

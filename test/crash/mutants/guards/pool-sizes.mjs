@@ -32,8 +32,8 @@ export const mutants = [
     [
       "min-size-rises-with-open-budget",
       "after the budget has closed",
-      "if (isRising &&",
-      "if (false &&",
+      "isRising ? await riskOfStop(pass)",
+      "false ? await riskOfStop(pass)",
     ],
   ]),
   ...inFile("src/pools/may-evict-osds.ts", withBudgets, [

@@ -92,8 +92,8 @@ export const mutants = [
     [
       "rgw-store-ignores-a-left-pod",
       "Pod of an RGW",
-      " && (await live.list(Pod, { namespace, labels })).length === 0",
-      "",
+      "await gatewaysLeft(world, act)",
+      "undefined",
     ],
   ]),
   ...inFile("src/kinds/ceph-object-store/remove.ts", ofBuckets, [

@@ -1,7 +1,14 @@
 import { type FieldSet, unionOf, withoutFields } from "../../kube/apply/field-set.ts";
 import { throughDoor } from "./doors.ts";
 import type { Applying } from "./kube-store.ts";
-import { isApplier, managersAfterApply, managersBeforeApply, saidBy, shapeOf } from "./managers.ts";
+import {
+  isApplier,
+  managersAfterApply,
+  managersBeforeApply,
+  saidBy,
+  shapeOf,
+  withTimeOfApply,
+} from "./managers.ts";
 import { readObject } from "./read-object.ts";
 import { conflict, notFound } from "./refused.ts";
 import type { SimResource } from "./resources.ts";
@@ -68,7 +75,8 @@ export function applyObject(
   const managed = { ...next, metadata: { ...next.metadata, managedFields } };
   const owned =
     subresource === "status" ? managed : throughWebhook(core, resource, managed, current);
-  return dryRun ? owned : commitObject(core, resource, known, owned);
+  const result = withTimeOfApply(resource, { before: current, after: owned }, by);
+  return dryRun ? result : commitObject(core, resource, known, result);
 }
 
 /** The fields of an object that the main resource or a subresource accepts. */

@@ -164,6 +164,25 @@ export function managersAfterApply(
     : next;
 }
 
+/**
+ * The result of an apply with the time of that apply, if it has changed any value. A manager's
+ * time also moves if its set of fields stays the same.
+ */
+export function withTimeOfApply(
+  resource: SimResource,
+  { before, after }: { readonly before: SimObject; readonly after: SimObject },
+  by: Manager,
+): SimObject {
+  const { changed, removed } = changesBetween(shapeOf(resource), before, after);
+  const isChanged = [changed, removed].some((set) => set && withoutFields(set, notManaged));
+  const known = after.metadata.managedFields;
+  if (!isChanged || known === undefined) return after;
+  const managedFields = known.map((entry) =>
+    isApplier(entry, by) ? { ...entry, time: by.time } : entry,
+  );
+  return { ...after, metadata: { ...after.metadata, managedFields } };
+}
+
 /** Whether the entry contains the fields that this manager applied to this subresource. */
 export function isApplier(
   { manager, operation, subresource }: ManagedFields,

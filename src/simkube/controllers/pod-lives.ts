@@ -51,6 +51,15 @@ export function createPodLives(options: {
   const { store, clock, nodeOf, isAlive } = options;
   const lives = new Map<string, Life>();
   let addresses = 0;
+  let inherited: ReadonlySet<string | undefined> | undefined;
+  // the Pods of a restored store keep their addresses, and no new Pod may get one of them
+  const freeAddresses = (pod: Pod): string[] => {
+    inherited ??= new Set(store.list(PodKind).flatMap(({ status }) => status?.podIP ?? []));
+    for (; ; addresses += 1) {
+      const chosen = addressesOf(pod, nodeOf(pod), addresses);
+      if (pod.spec?.hostNetwork === true || !inherited.has(chosen[0])) return chosen;
+    }
+  };
 
   const uidOf = (pod: Pod) => pod.metadata.uid ?? "";
   const there: PodLives["there"] = (pod) => {
@@ -80,9 +89,7 @@ export function createPodLives(options: {
         failedMounts: 0,
         failedPulls: 0,
         restarts: firstStatus(pod)?.restartCount ?? 0,
-        podIps:
-          pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ??
-          addressesOf(pod, nodeOf(pod), addresses),
+        podIps: pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? freeAddresses(pod),
         cancel: () => {},
       };
       lives.set(uidOf(pod), life);

@@ -18,7 +18,8 @@ const someCells: readonly Cell[] = [
   { fault: "nodeOutOfService", change: "mgrMemory" },
   { fault: "nodeOutOfService", change: "patchUpdate" },
   { fault: "nodeOutOfService", update: "operatorUpdate", change: "mdsMemory" },
-  { fault: "deadDisk", update: "keyRotation", change: "nfsMemory" },
+  { fault: "deadDisk", update: "patchUpdate", change: "nfsMemory" },
+  { fault: "oneOfFiveOff", change: "patchUpdate" },
 ];
 
 test.each(someCells.map((cell) => [titleOf(cell), cell] as const))(

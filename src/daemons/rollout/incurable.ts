@@ -28,6 +28,7 @@ interface Cures {
  *
  * 1. The trial on the daemon's node has failed, or cannot pull the image.
  * 2. The daemon's Pod has no node, and its node has not run the image. No image gives a Pod a node.
+ *    This leaves out an OSD that is out: its node may never return, and the update has to end.
  *
  * Such a daemon still gets its other changes. A trial that is pending or running delays no cure.
  */
@@ -46,7 +47,8 @@ export async function withoutUselessImages(
   const cures = await mapInPortions(managed, (change) => {
     const { daemon, found } = change;
     const node = untried.get(daemon);
-    const lacksNode = away.get(daemon)?.trouble?.code === "unschedulable";
+    const state = away.get(daemon);
+    const lacksNode = state?.trouble?.code === "unschedulable" && state.isAwaited;
     if (node === undefined || !(node.isFailing || lacksNode)) return change;
     const image = found && imageOfDeployment(found);
     const built = image && builders.get(daemon)?.(image);

@@ -87,6 +87,8 @@ describe("a cluster on the host network", () => {
       ...promptScrubs,
       mon_osd_down_out_interval: "30",
       mon_osd_min_in_ratio: "0.5",
+      // each test node is a zone of its own, and Ceph marks no whole zone out by default
+      mon_osd_down_out_subtree_limit: "root",
     };
     const cluster = await cephCluster({ mons: 3, mgrs: 1, devices, config });
     Object.assign(cluster.spec, {

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import type { Deployment, KubeObject, Pod } from "../../../src/kube/index.ts";
+import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import type { Deployment, KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
 import {
   ceph,
   clusterFindings,
@@ -11,11 +11,12 @@ import {
   toolbox,
 } from "../support/ceph-cluster.ts";
 import { applyCeph, whenReady } from "../support/child-objects.ts";
-import type { OsdDump } from "../support/drains.ts";
+import { downOsds, type OsdDump } from "../support/drains.ts";
 import { eventually, rest } from "../support/eventually.ts";
-import { kubectl, listObjects } from "../support/kubectl.ts";
+import { execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { LocalOperator } from "../support/local-operator.ts";
 import { namespace } from "../support/operator.ts";
+import { commandsOf, filledIn, Reader } from "../support/reader.ts";
 import { testCluster, top } from "../support/test-cluster.ts";
 import { createOldCluster, setImage, waitForVersion } from "../support/upgrade.ts";
 
@@ -51,17 +52,21 @@ const commandsSince = async (ms: number) =>
 /** The messages of the Warnings that the operator has set somebody's change back. */
 async function reversals(): Promise<string[]> {
   const events = await listObjects<Event>(namespace, "events");
-  return events.filter(({ reason }) => reason === "ChangeReverted").map(({ message }) => message);
+  return events.filter(({ reason }) => reason === "ChangeUndone").map(({ message }) => message);
 }
 
 const untilClusterIsReady = () => whenReady(namespace, "cephcluster", clusterName, 400);
 
+let reader: Reader;
+
 beforeAll(async () => {
+  reader = await Reader.create();
   await createOldCluster(await testCluster.cephImage("trixie"), "things", undefined, { mgrs: 1 });
 }, 600_000);
 
 afterAll(async () => {
   await writeFile(join(top, "build/work-by-hand.log"), await readLog());
+  await reader.leave();
   await testCluster.down();
 });
 
@@ -73,7 +78,7 @@ test("the log names each daemon that an upgrade restarts, and the upgrade undoes
 
   const log = JSON.stringify(await logSince(began));
   for (const daemon of ["mon-a", "mon-b", "mon-c", "mgr-a", "osd-0", "osd-1", "osd-2"])
-    expect(log).toContain(`Deployment rook-ceph-${daemon}`);
+    expect(log).toContain(`Deployment ${namespace}/rook-ceph-${daemon}`);
   expect(await commandsSince(began)).toContainEqual(expect.stringMatching(/require-osd-release/));
   expect(await reversals()).toEqual([]);
 }, 900_000);
@@ -95,6 +100,8 @@ test("a pool's size that a user has changed returns, with a line in the log and 
     },
     { seconds: 180, everyMs: 3000 },
   );
+  const listed = await reader.follow("docs/operate/read-the-log.md", "List the operator's changes");
+  expect(listed).toContain("CephBlockPool/images  Changed Ceph  osd pool set pool=images var=size");
   expect(await ceph("osd", "pool", "get", "images", "size")).toMatchObject({ size: 3 });
 }, 500_000);
 
@@ -123,81 +130,106 @@ test("an operator of another namespace changes nothing, and the cluster at rest 
   }
 }, 700_000);
 
-test("an OSD that a user has put to sleep keeps its Pod, until the user ends that", async () => {
-  const container = "/spec/template/spec/containers/0";
-  const sleep = [
-    { op: "add", path: `${container}/command`, value: ["sleep", "infinity"] },
-    { op: "add", path: `${container}/args`, value: [] },
-    { op: "remove", path: `${container}/livenessProbe` },
-    { op: "remove", path: `${container}/startupProbe` },
-  ];
-  const deployment = ["-n", namespace, "deployment/rook-ceph-osd-1"];
+test("an OSD that a user has put to sleep keeps its Pod while an offline tool runs there", async () => {
+  const blocks = commandsOf("docs/operate/work-by-hand.md", "Run an offline tool on an OSD");
+  const opensShell = blocks.findIndex((block) => block.includes(" exec -it "));
+  const wakes = blocks.findIndex((block) => block.includes(" rollout undo "));
   const pods = () => listObjects<Pod>(namespace, "pods", "ceph-osd-id=1");
 
-  await kubectl(["patch", ...deployment, "--type=json", "-p", JSON.stringify(sleep)]);
-  await kubectl(["rollout", "status", ...deployment, "--timeout=100s"]);
+  await reader.do(blocks.slice(0, opensShell).join(""));
   const asleep = await pods();
+  const inShell = blocks.slice(opensShell + 1, wakes).join("");
+  const printed = await execInPod(namespace, "deploy/rook-ceph-osd-1", ["bash", "-ec", inShell]);
   await rest(130_000);
 
-  expect(asleep.map(({ spec }) => spec?.containers[0]?.command)).toEqual([["sleep", "infinity"]]);
+  expect(printed).toMatch(/"whoami": "1"[^]*^\d+\.[\da-f]+$/m);
   expect(await pods()).toMatchObject([{ metadata: { uid: asleep[0]?.metadata.uid } }]);
-  const findings = await clusterFindings();
-  const [, wake = ""] = /was put to sleep.*?kubectl ([^;]+?)(?:;|\. |\.?$)/m.exec(findings) ?? [];
-  expect(wake).toContain("rook-ceph-osd-1");
-  await kubectl(wake.split(" "));
+  expect(await clusterFindings()).toMatch(/put to sleep.*rollout undo deployment rook-ceph-osd-1/);
+  await reader.do(blocks.slice(wakes).join(""));
   await untilClusterIsReady();
+  expect(await downOsds()).toEqual([]);
 }, 800_000);
 
-test("the log gives the evidence for an OSD's destruction before the command", async () => {
-  const deployments = await listObjects<Deployment>(namespace, "deployments", "ceph-osd-id=1");
-  const node = deployments[0]?.metadata.labels?.["failure-domain"] ?? "";
-  const addDisk = async () => {
+test("the cluster's Secret is created again after its deletion has begun", async () => {
+  const read = () => getObject<Secret>(namespace, "secret", "rook-ceph-mon");
+  const { data } = await read();
+  await kubectl(["delete", "-n", namespace, "secret", "rook-ceph-mon", "--wait=false"]);
+
+  await reader.follow("docs/recover/cancel-a-deletion.md", "Create the Secret rook-ceph-mon again");
+
+  await untilClusterIsReady();
+  const secret = await read();
+  expect(secret.metadata.deletionTimestamp).toBeUndefined();
+  expect(secret.data).toEqual(data);
+}, 500_000);
+
+describe("the page on replacing a disk", () => {
+  const page = "docs/disks/replace.md";
+  const slowly = { seconds: 500, everyMs: 3000 };
+  /** The node of osd.1, which the page calls node2. */
+  let node: string;
+
+  beforeAll(async () => {
+    const [deployment] = await listObjects<Deployment>(namespace, "deployments", "ceph-osd-id=1");
+    node = deployment?.metadata.labels?.["failure-domain"] ?? "";
+  });
+
+  const blocksOf = (section: string) =>
+    commandsOf(page, section).map((block) => filledIn(block, { node2: node }));
+  const osd = async (id: number) =>
+    (await ceph<OsdDump>("osd", "dump")).osds.find((each) => each.osd === id);
+  const untilMessageSays = (words: string) =>
+    eventually(words, async () => expect(await clusterFindings()).toContain(words), slowly);
+
+  async function addDisk(): Promise<void> {
     const name = await testCluster.addDisk(Number(node.slice("node".length)));
     const { storage } = (await readCephCluster()).spec as { storage: Storage };
     const nodes = storage.nodes.map((each) =>
       each.name === node ? { ...each, devices: [...each.devices, { name }] } : each,
     );
     await patchCephCluster({ storage: { nodes } });
-  };
-  const osd = async (id: number) =>
-    (await ceph<OsdDump>("osd", "dump")).osds.find((each) => each.osd === id);
-  const slowly = { seconds: 500, everyMs: 3000 };
-  const old = await osd(1);
-  // with three replicas on three nodes, only a second disk of that node can take the data
-  await addDisk();
-  await eventually(
-    "osd.3 is up",
-    async () => expect(await osd(3)).toMatchObject({ up: 1 }),
-    slowly,
-  );
-  const began = Date.now();
+  }
 
-  const request = "osd.rook.io/replace=yes-really-replace-osd-1";
-  await kubectl(["annotate", "-n", namespace, "deployment", "rook-ceph-osd-1", request]);
-  await eventually(
-    "the disk can be swapped",
-    async () => expect(await clusterFindings()).toContain("is the wiped disk of OSD 1"),
-    slowly,
-  );
-  await addDisk();
-  await eventually(
-    "osd.1 is up on the new disk",
-    async () =>
-      expect(await osd(1)).toMatchObject({
-        up: 1,
-        uuid: expect.not.stringMatching(old?.uuid ?? ""),
-      }),
-    slowly,
-  );
+  test("replaces a disk whose data no other host can take", async () => {
+    const old = await osd(1);
+    const [disks = "", wide = "", capacity = ""] = blocksOf("Before you begin");
+    const [annotate = "", watch = "", scan = ""] = blocksOf("Replace a disk");
+    const [stop = "", destroy = ""] = blocksOf("If no other host can take the data");
+    expect(await reader.do(disks + wide)).toContain(node);
+    expect(await reader.do(`${capacity.trim()} || true`)).toContain("The data has nowhere to go");
 
-  const lines = (await logSince(began)).map((line) => JSON.stringify(line));
-  const evidence = lines.findIndex((line) =>
-    /"Destroying".*osd\.1|osd\.1.*"Destroying"/.test(line),
-  );
-  const destruction = lines.findIndex((line) => line.includes('"command":"osd destroy'));
-  expect(evidence).toBeGreaterThanOrEqual(0);
-  expect(destruction).toBeGreaterThan(evidence);
-}, 1_600_000);
+    await reader.do(annotate);
+    await untilMessageSays("accept fewer copies");
+    await reader.do(stop);
+    await untilMessageSays("it is down");
+    await reader.do(destroy);
+    await untilMessageSays("is the wiped disk of OSD 1");
+    expect(await reader.do(`timeout 15 ${watch.trim()} || true`)).toContain("wiped disk of OSD 1");
+    await addDisk();
+    await reader.do(scan);
+
+    await eventually("osd.1 is up", async () => expect((await osd(1))?.up).toBe(1), slowly);
+    expect((await osd(1))?.uuid).not.toBe(old?.uuid);
+    expect(await reader.do(blocksOf("Verify the replacement").join(""))).toMatch(/ 1 .* up /);
+  }, 1_600_000);
+
+  test("removes an OSD, and the log gives the evidence before the purge", async () => {
+    await addDisk();
+    await eventually("osd.3 is up", async () => expect((await osd(3))?.up).toBe(1), slowly);
+    const began = Date.now();
+
+    await reader.do(blocksOf("Remove an OSD permanently").join(""));
+
+    expect(await osd(1)).toBeUndefined();
+    const lines = await logSince(began);
+    const evidence = lines.findIndex(({ event }) => event === "Destroying");
+    const destruction = lines.findIndex(({ command }) =>
+      /^osd (destroy|purge)/.test(String(command)),
+    );
+    expect(lines[evidence]?.message).toContain("osd.1");
+    expect(destruction).toBeGreaterThan(evidence);
+  }, 1_600_000);
+});
 
 test("the log has no key of Ceph", async () => {
   const { auth_dump } = await ceph<{ auth_dump: { key: string }[] }>("auth", "ls");

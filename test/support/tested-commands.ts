@@ -93,6 +93,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Replace the old images": "test/e2e/csi/second-site.test.ts",
     "Move back": "test/e2e/csi/second-site.test.ts",
     "Pair with a rebuilt site": "test/e2e/long/mirroring-alone.test.ts",
+    "Take over an image without a PVC": "test/e2e/long/mirroring-alone.test.ts",
   },
   "docs/sites/mirroring.md": {
     "Create the pool in both clusters": "test/e2e/long/task-pages.test.ts",

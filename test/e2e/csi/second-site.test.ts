@@ -13,6 +13,7 @@ import { testCluster } from "../support/test-cluster.ts";
 import {
   inOneKubernetes,
   type Site,
+  scriptsInOneKubernetes,
   setPower,
   siteA,
   siteB,
@@ -195,7 +196,9 @@ test("the PVCs of a running database are mirrored, and nothing warns", async () 
 
   await follow("Mirror the PVCs");
   await deploy(siteB, 0);
-  definitions = commandsOf(page, "Set up your shell").join("");
+  const variables = commandsOf(page, "Set up your shell").join("");
+  // the test itself also calls functions of the script
+  definitions = `${scriptsInOneKubernetes}${variables}source manifests/rescue/fail-over.sh\n`;
   await follow("Check the copies");
 
   await whenNothingWarns();
@@ -233,7 +236,9 @@ test("the pool and `jackdaw status` warn once the first site has lost its power 
 test("the database does not start while a copy is not taken over", async () => {
   const start = commandsOf(page, "Start the application").join("");
 
-  await expect(inShell(start)).rejects.toThrow(/: postgres: FAILED\nuploads: FAILED$/);
+  await expect(inShell(start)).rejects.toThrow(
+    /is not taken over.*\npostgres: FAILED\n.*\nuploads: FAILED$/,
+  );
 
   const { spec } = await getObject<StatefulSet>(siteB.name, "statefulset", "postgres");
   expect(spec?.replicas).toBe(0);

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
+import failOverScript from "../../../manifests/rescue/fail-over.sh";
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import type { Ceph } from "../../../src/ceph/ceph.ts";
 import { omapKeys } from "../../../src/ceph/commands/object.ts";
@@ -22,7 +23,7 @@ import { keyOf } from "../../support/store-objects.ts";
 import { createTestWorld } from "../../support/test-world.ts";
 import { type CephAlone, secondCluster, startCephAlone } from "../support/ceph-alone.ts";
 import { eventually } from "../support/eventually.ts";
-import { commandsOf, filledIn, type Placeholders } from "../support/reader.ts";
+import { commandsOf, filledIn } from "../support/reader.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 
 /** A pool in the mode pool with one mirrored image, and a peer that only copies from here. */
@@ -248,8 +249,41 @@ ${startDaemon}`;
 
 const slowly = { seconds: 180, everyMs: 5000 };
 
+const page = "docs/sites/fail-over.md";
+
+/**
+ * Each PVC has the image of its name. The page's site-b is the first cluster. The other has no
+ * mgr, and so gives no status of an image.
+ */
+const withoutKubernetes = (pvcs: string) => `
+  kubectl() {
+    case $* in
+      *site-a*'mirror image status'*) printf '  state: up+replaying\\nlocal_snapshot_timestamp":1\\n' ;;
+      *site-a*' -- rbd '*) rbd --cluster b "\${@:9}" ;;
+      *' -- rbd '*) rbd "\${@:9}" ;;
+      *'get pvc -o'*) echo ${pvcs} ;;
+      *'get pvc'*) echo "$7" ;;
+      *go-template*) echo "$5" ;;
+      *'get pv'*) echo '"disk" "idle"' ;;
+      *scale*) echo scaled ;;
+    esac
+  }
+  export -f kubectl`;
+
+/** Runs a section of the page for these PVCs, and gives what it prints, also if it fails. */
+function followIn(alone: CephAlone, section: string, pvcs = "") {
+  const commands = [
+    'cd /tmp; mkdir -p manifests/rescue; printf %s "$1" >manifests/rescue/fail-over.sh',
+    ...commandsOf(page, "Set up your shell"),
+    withoutKubernetes(pvcs),
+    ...commandsOf(page, section),
+    "true",
+  ].join("\n");
+  const filled = filledIn(commands, { mirrored: "images" });
+  return alone.exec("bash", "--norc", "-c", filled, "reader", failOverScript);
+}
+
 describe("a site that is lost during a transfer", () => {
-  const page = "docs/sites/fail-over.md";
   const daemonsOfB = "$(cat /tmp/b-{osd,mon,mirror}.pid)";
   let alone: CephAlone;
   let copiedSum: string;
@@ -265,30 +299,7 @@ describe("a site that is lost during a transfer", () => {
     return eventually("the images have these states", check, slowly);
   };
 
-  /**
-   * Each PVC has the image of its name. The page's site-b is the first cluster. The other has no
-   * mgr, and so gives no status of an image.
-   */
-  const withoutKubernetes = (pvcs: string) => `
-    rbd_a() { rbd --cluster b "$@"; }
-    rbd_b() { rbd "$@"; }
-    wait_for_copy() { echo waited; }
-    kubectl() {
-      case $* in
-        *'get pvc -o'*) echo ${pvcs} ;;
-        *'get pvc'*) echo volume ;;
-        *go-template*) echo "images/$pvc" ;;
-        *'get pv'*) echo '"disk" "idle"' ;;
-        *scale*) echo scaled ;;
-      esac
-    }`;
-
-  /** Runs a section for these PVCs, and gives what it prints, also if it fails. */
-  function follow(section: string, pvcs = "", changes: Placeholders = {}): Promise<string> {
-    const shellOfPage = [...commandsOf(page, "Set up your shell"), withoutKubernetes(pvcs)];
-    const commands = [...shellOfPage, ...commandsOf(page, section), "true"].join("\n");
-    return alone.exec("bash", "-c", filledIn(commands, { mirrored: "images", ...changes }));
-  }
+  const follow = (section: string, pvcs = "") => followIn(alone, section, pvcs);
 
   async function expectWarning(words: string): Promise<void> {
     expect(await reportsWith(alone.ceph)).toMatchObject({
@@ -321,7 +332,9 @@ describe("a site that is lost during a transfer", () => {
   });
 
   test("gets no application while one of its copies is not taken over", async () => {
-    expect(await follow("Start the application", "disk idle")).toBe("disk: FAILED\nidle: OK\n");
+    expect(await follow("Start the application", "disk idle")).toBe(
+      "images/disk is not taken over in site-b; run take-over first\ndisk: FAILED\nidle: OK\n",
+    );
     expect(await follow("Start the application", "")).toMatch(/^FAILED: found no .*\n$/);
   });
 
@@ -370,7 +383,9 @@ describe("a site that is lost during a transfer", () => {
     expect(await follow("Replace the old images", "idle")).toContain("idle: OK");
     await whenStatesAre({ replaying: 3 });
 
-    expect(await follow("Move back", "idle")).toMatch(/^waited\n[^]*promoted to primary\nidle: OK/);
+    expect(await follow("Move back", "idle")).toMatch(
+      /^local_snapshot[^]*promoted to primary\nidle: OK/,
+    );
     expect(await follow("Move back", "idle")).toBe("idle: OK\nscaled\nidle: OK\nscaled\n");
   }, 400_000);
 
@@ -388,7 +403,7 @@ describe("a site that is lost during a transfer", () => {
 
     expect(await follow("Pair with a rebuilt site")).toContain("forgotten is not taken over");
     expect((await mirrorInfo(alone.ceph, place)).peers).toEqual([former]);
-    await follow("Pair with a rebuilt site", "", { "has_no_copies &&": "" });
+    await shell(`rbd mirror pool peer remove images ${former?.uuid}`);
     expect(await addPeer(alone.ceph)).toEqual({ state: "done" });
     await shell(startDaemon);
 
@@ -398,6 +413,48 @@ describe("a site that is lost during a transfer", () => {
       expect(await shell("rbd ls images | grep -v idle")).toMatch(/^disk\ndisk-older-\d+\n$/);
     };
     await eventually("only the primary images are in both sites", areEqual, slowly);
+  }, 400_000);
+});
+
+/** The first cluster copies the image `disk` of the RADOS namespace `team` from `b`. */
+const inRadosNamespace = `${bothWays}
+for run in env b; do
+  for name in empty team; do $run rbd namespace create images/$name; done
+  $run rbd mirror pool enable images/team image
+done
+for name in disk idle forgotten; do b rbd mirror image disable images/$name; done
+b rbd create images/team/disk --size 4
+b rbd mirror image enable images/team/disk snapshot`;
+
+describe("a copy in a RADOS namespace", () => {
+  let alone: CephAlone;
+  beforeAll(async () => {
+    alone = await startCephAlone("ceph-alone", "sid", inRadosNamespace);
+  }, 400_000);
+  afterAll(() => alone.stop());
+
+  const peers = async () => (await mirrorInfo(alone.ceph, place)).peers;
+
+  test("keeps the pool's peer until the copy is taken over", async () => {
+    const isOnlyCopy = async () => {
+      expect(await alone.exec("rbd", "ls", "images")).toBe("");
+      expect(await alone.exec("rbd", "snap", "ls", "--all", "images/team/disk")).toMatch(
+        /\d copied/,
+      );
+    };
+    await eventually("only the namespace has a copy", isOnlyCopy, slowly);
+    await alone.exec("bash", "-c", "kill -9 $(cat /tmp/mirror.pid)");
+
+    expect(await followIn(alone, "Pair with a rebuilt site")).toBe(
+      "FAILED: images/team/disk is not taken over\n",
+    );
+    expect(await peers()).toHaveLength(1);
+
+    expect(await followIn(alone, "Take over an image without a PVC")).toMatch(
+      /\nimages\/team\/disk: OK\n$/,
+    );
+    expect(await followIn(alone, "Pair with a rebuilt site")).toContain("removed the peer");
+    expect(await peers()).toEqual([]);
   }, 400_000);
 });
 

@@ -40,8 +40,6 @@ const sites = [siteA, siteB];
 export const inOneKubernetes: Placeholders = {
   "in site-a site-b": `in ${siteA.ceph} ${siteB.ceph}`,
   "--context $site -n rook-ceph": "-n $site",
-  '--context "$1" -n shop': '-n "$1"',
-  '--context "$1" ': "",
   "namespace: shop": `namespace: ${siteB.name}`,
   ...Object.fromEntries(
     sites.flatMap(({ name, ceph }) => [
@@ -51,6 +49,20 @@ export const inOneKubernetes: Placeholders = {
     ]),
   ),
 };
+
+/** Lines for bash that do the same for the calls of kubectl in the scripts that it then runs. */
+export const scriptsInOneKubernetes = `
+kubectl() {
+  case "$*" in
+    --context\\ ${siteA.name}\\ -n\\ rook-ceph\\ *) command kubectl -n ${siteA.ceph} "\${@:5}" ;;
+    --context\\ ${siteB.name}\\ -n\\ rook-ceph\\ *) command kubectl -n ${siteB.ceph} "\${@:5}" ;;
+    --context\\ site-?\\ -n\\ shop\\ *) command kubectl -n "$2" "\${@:5}" ;;
+    --context\\ *) command kubectl "\${@:3}" ;;
+    *) command kubectl "$@" ;;
+  esac
+}
+export -f kubectl
+`;
 
 /** Cuts the power of both nodes of a site, or boots them. */
 export async function setPower({ node, guest }: Site, power: "off" | "on"): Promise<void> {

@@ -59,6 +59,8 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
   readonly setStatus: (fields: StatusInput<T>) => void;
   /** Sets a condition, in the same write. */
   readonly setCondition: (condition: ConditionInput) => void;
+  /** True for a Node or a Pod. `runSteps` then leaves the condition `Ready` as it is. */
+  readonly isReadySetByKubelet?: boolean;
   /** Records an event about the object, in the background. */
   readonly record: (note: EventNote) => void;
   /**
@@ -200,10 +202,6 @@ async function runPass<T extends KubeObject>(
       status = { ...status, ...fields };
     },
     setCondition: ({ status: value, message, ...condition }) => {
-      if (condition.type === "Ready" && isOfKubelet(kind))
-        throw new ConfigurationError(
-          `The kubelet sets the condition Ready of a ${kind.kind}; use another type of condition, and not runSteps.`,
-        );
       const word = typeof value === "string" ? value : value ? "True" : "False";
       updates.set(condition.type, {
         ...condition,
@@ -212,6 +210,7 @@ async function runPass<T extends KubeObject>(
         observedGeneration: generation,
       });
     },
+    isReadySetByKubelet: isOfKubelet(kind),
     record: (note) => events.record(object, note),
     kube,
     live,

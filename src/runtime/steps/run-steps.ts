@@ -9,7 +9,7 @@ import { blocked, type StepOutcome } from "./outcome.ts";
 import { createStepRunner, type StepRunner } from "./step-runner.ts";
 import { summarizeSteps } from "./summarize-steps.ts";
 
-type StepPass = Pick<Pass, "setCondition" | "record" | "log" | "signal">;
+type StepPass = Pick<Pass, "setCondition" | "isReadySetByKubelet" | "record" | "log" | "signal">;
 
 const retryAfterMs = 3000;
 const allDone = { reason: "ReconcileSucceeded", message: "Everything matches the spec." } as const;
@@ -20,7 +20,7 @@ const unexplained = { reason: "Reconciling", message: "A step has yet to run." }
  * from the reconciler: it asks for the next pass. Give the union of the kind's reasons as `Reason`,
  * and a misspelled one does not compile.
  *
- * 1. `Ready` is true if all steps are done.
+ * 1. `Ready` is true if all steps are done. That of a Node or a Pod stays: the kubelet sets it.
  * 2. `Progressing` is true until then, unless all unfinished steps are blocked.
  * 3. The first unfinished step gives the reason and the message of both.
  * 4. A step that throws is blocked with the reason `StepFailed`, and the next pass follows after
@@ -59,7 +59,8 @@ export async function runSteps<Reason extends string = string>(
   const { isReady, isProgressing, unfinished, recheckAfterMs } = summarizeSteps(outcomes);
   const { reason, message } = isReady ? allDone : (unfinished[0] ?? unexplained);
   pass.setCondition({ type: "Progressing", status: isProgressing, reason, message });
-  pass.setCondition({ type: "Ready", status: isReady, reason, message });
+  if (pass.isReadySetByKubelet !== true)
+    pass.setCondition({ type: "Ready", status: isReady, reason, message });
   // a delay of 0 would ask for no pass at all
   return recheckAfterMs === undefined ? {} : { requeueAfterMs: Math.max(1, recheckAfterMs) };
 }

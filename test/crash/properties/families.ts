@@ -2,7 +2,7 @@ import type { Kind, KubeObject } from "../../../src/kube/object.ts";
 import { makeNamespace } from "../../../src/simceph/sim-cluster.ts";
 import { mergePatch } from "../../../src/simkube/api/merge-patch.ts";
 import type { KindFixture } from "../../kinds/fixture.ts";
-import { kindFixtures } from "../../kinds/kind-fixtures.ts";
+import { kindFixtures, surroundingsOf } from "../../kinds/kind-fixtures.ts";
 import { giveBucketRights } from "../../support/give-rights.ts";
 import type { CrashWorld } from "../crash-world.ts";
 
@@ -48,6 +48,11 @@ const variations: Readonly<
   CephObjectStore: { first: { spec: { allowUsersInNamespaces: [elsewhere] } } },
   CephObjectStoreAccount: { rivals: [twin] },
   CephObjectStoreUser: { rivals: [abroad({ clusterNamespace: "rook-ceph" })] },
+  // a zone that keeps its pools, as by default, also keeps .rgw.root
+  CephObjectZone: {
+    first: { spec: { preservePoolsOnDelete: false } },
+    edit: { preservePoolsOnDelete: true, customEndpoints: ["https://s3.example.com"] },
+  },
   CephBucketTopic: { rivals: [abroad({})] },
   ObjectBucketClaim: {
     first: { spec: { generateBucketName: null, bucketName: "its-bucket" } },
@@ -113,8 +118,9 @@ function familyOf({ kinds, rivals = {} }: (typeof members)[string]): Family {
     furnish: ({ user }) => {
       makeNamespace(user, elsewhere);
       giveBucketRights(user);
-      for (const [kind, object] of fixturesOf(kinds).flatMap(({ beside = [] }) => beside))
-        user.create(kind, object);
+      // nobody deletes these, so a second realm would keep .rgw.root for ever
+      for (const [kind, object] of fixturesOf(kinds).flatMap(surroundingsOf))
+        if (!kinds.includes(kind.kind)) user.create(kind, object);
     },
   };
 }

@@ -68,7 +68,8 @@ describe("a cluster that Helm 4 installs", () => {
 
   test("is Ready, with its StorageClasses, and serves the dashboard", async () => {
     // not with --wait: the image of ceph-csi-operator is not available here
-    const [installOperator = "", installCluster = ""] = commandsIn("docs/charts.md", "Helm charts");
+    const [, installOperator = ""] = commandsIn("docs/charts.md", "Install the operator chart");
+    const [installCluster = ""] = commandsIn("docs/charts.md", "Install the cluster chart");
     await reader.do(installOperator);
     await kubectl(
       ["rollout", "status", "-n", namespace, "deploy/rook-ceph-operator", "--timeout=120s"],

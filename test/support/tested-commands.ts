@@ -33,8 +33,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/operate/back-up.md": {
     "Back up": "test/e2e/long/documented-commands.test.ts",
   },
-  "docs/operate/check-the-cluster.md": {
-    "Open the dashboard": "test/e2e/long/documented-commands.test.ts",
+  "docs/operate/dashboard.md": {
+    "Log in through a forwarded port": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/uninstall.md": {
     "After `jackdaw manifests`": "test/e2e/support/quick-start.ts",
@@ -196,7 +196,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove it": "test/e2e/long/examples-tutorial.test.ts",
   },
   "docs/charts.md": {
-    "Helm charts": "test/e2e/charts.test.ts",
+    "Install the operator chart": "test/e2e/charts.test.ts",
+    "Install the cluster chart": "test/e2e/charts.test.ts",
     "Suspend Argo CD": "test/e2e/long/under-argo-cd.test.ts",
   },
   "docs/sites/external-clusters.md": {

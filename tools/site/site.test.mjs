@@ -112,7 +112,7 @@ for (const [words, section] of [
   ["resize PVC", "storage/volumes.html#resize-a-pvc"],
   ["how do I expand my claims", "storage/volumes.html#resize-a-pvc"],
   ["upgrade", "operate/upgrade-ceph.html#upgrade-ceph"],
-  ["rook ceph dashboard", "operate/check-the-cluster.html#open-the-dashboard"],
+  ["rook ceph dashboard", "operate/dashboard.html#open-the-ceph-dashboard"],
   ["restart node", "operate/nodes.html#reboot-a-node"],
   ["remove osd", "disks/replace.html#replace-or-remove-an-osd"],
   ["uninstall", "operate/uninstall.html#stop-or-uninstall-the-operator"],

@@ -205,16 +205,15 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: open the dashboard", async () => {
-    const [password = "", forward = ""] = (
-      commandsOf("docs/operate/check-the-cluster.md", "Open the dashboard")[0] ?? ""
-    )
-      .trimEnd()
-      .split("\n");
+    const [password = "", forward = ""] = commandsOf(
+      "docs/operate/dashboard.md",
+      "Log in through a forwarded port",
+    ).map((block) => block.trimEnd());
 
     expect(await reader.do(`timeout 5 ${forward} || [ $? = 124 ]`)).toContain(
       "Forwarding from 127.0.0.1:8443",
     );
-    expect(await reader.do(password)).toMatch(/^\S{10,}$/);
+    expect(await reader.do(password)).toMatch(/^\S{10,}\n$/);
   });
 
   test("moving from Rook: plan, move, go back; with this operator's files in the place of Rook's", async () => {

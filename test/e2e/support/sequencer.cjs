@@ -31,6 +31,7 @@ const alone = [
   "chart-leases",
   "chart-monitoring",
   "chart-newer-rook",
+  "chart-pages",
   "chart-small",
   "chart-surroundings",
   "check-rendered",

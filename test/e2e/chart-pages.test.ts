@@ -1,0 +1,96 @@
+// The Helm values of the pages give the objects that test/setup-pages.test.ts tries.
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "@jest/globals";
+import { parse } from "yaml";
+import type { KubeObject } from "../../src/kube/index.ts";
+import { documentsOf } from "../charts/git-ops-examples.ts";
+import { backendsOf } from "../support/backends.ts";
+import { chart, renderValues } from "./support/helm.ts";
+
+type WithSpec = KubeObject & { readonly spec: object };
+
+const render = (values: object = {}) => renderValues("rook-ceph-cluster", values);
+const defaults = parse(readFileSync(join(chart("rook-ceph-cluster"), "values.yaml"), "utf8")) as {
+  readonly cephObjectStores: readonly object[];
+};
+
+test("docs/charts.md creates PVCs of StorageClasses that its values create", async () => {
+  const [values] = documentsOf("docs/charts.md", "Install the cluster chart");
+  const claims = documentsOf<{ spec: { storageClassName: string } }>(
+    "docs/charts.md",
+    "Create PVCs",
+  );
+  const objects = await render(values);
+
+  expect(claims.map(({ spec }) => objects[`StorageClass ${spec.storageClassName}`])).toMatchObject([
+    { provisioner: "rook-ceph.rbd.csi.ceph.com" },
+    { provisioner: "rook-ceph.cephfs.csi.ceph.com" },
+  ]);
+});
+
+test("docs/operate/dashboard.md gives the same routes as values and as manifests", async () => {
+  const page = "docs/operate/dashboard.md";
+  const [overHttp = {}, ingress, route] = documentsOf<WithSpec>(
+    page,
+    "Expose the dashboard with an Ingress or HTTPRoute",
+  );
+  const [withIngress, withRoute] = await Promise.all(
+    documentsOf(page, "Expose the dashboard with Helm").map(render),
+  );
+
+  expect(withIngress).toMatchObject({
+    "CephCluster rook-ceph": overHttp,
+    "Ingress rook-ceph-dashboard": ingress,
+  });
+  expect(withRoute).toMatchObject({
+    "CephCluster rook-ceph": overHttp,
+    "HTTPRoute rook-ceph-dashboard": route,
+  });
+});
+
+test("docs/storage/s3-from-outside.md gives the same routes as values and as manifests", async () => {
+  const page = "docs/storage/s3-from-outside.md";
+  const manifests = documentsOf<KubeObject>(page, "Expose the store with an Ingress or HTTPRoute");
+  const [store] = defaults.cephObjectStores;
+
+  const rendered = await Promise.all(
+    documentsOf(page, "Expose the store with Helm").map((access) =>
+      render({ cephObjectStores: [{ ...store, name: "my-store", ...access }] }),
+    ),
+  );
+
+  const isRoute = (object: KubeObject) => backendsOf(object).length > 0;
+  expect(rendered.flatMap((objects) => Object.values(objects).filter(isRoute))).toMatchObject(
+    manifests.map((manifest) => ({ ...manifest })),
+  );
+});
+
+test.each([
+  ["docs/operate/dedicated-nodes.md", "Reserve nodes for Ceph", "Reserve nodes with Helm"],
+  ["docs/operate/resources.md", "Change the resources", "Change the resources"],
+])("%s gives the same CephCluster as values and as a manifest", async (page, plain, withHelm) => {
+  const [manifest = {}] = documentsOf(page, plain);
+
+  const objects = await render(documentsOf(page, withHelm).at(-1));
+
+  expect(objects).toMatchObject({ "CephCluster rook-ceph": manifest });
+});
+
+test("docs/operate/dedicated-nodes.md gives both node plugins the toleration", async () => {
+  const [values = {}] = documentsOf(
+    "docs/operate/dedicated-nodes.md",
+    "Mount volumes on tainted nodes",
+  );
+  const driver = { spec: { nodePlugin: { tolerations: [{ key: "gpu" }] } } };
+
+  const objects = await renderValues("rook-ceph-cluster", values, {
+    args: ["--set", "csi.drivers.enabled=true"],
+  });
+
+  expect(objects).toMatchObject({
+    "Driver rook-ceph.rbd.csi.ceph.com": driver,
+    "Driver rook-ceph.cephfs.csi.ceph.com": driver,
+  });
+});

@@ -56,9 +56,10 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Select or add disks": "test/e2e/long/task-pages.test.ts",
   },
   "docs/disks/replace.md": {
-    "Replace or remove an OSD": "test/e2e/kernel/logical-volumes.test.ts",
+    "Replace a disk": "test/e2e/kernel/logical-volumes.test.ts",
+    "Verify the replacement": "test/e2e/long/task-pages.test.ts",
     "If no other host can take the data": "test/e2e/database/chapters/replace-disk.ts",
-    "Remove an OSD by hand": "test/e2e/long/documented-commands.test.ts",
+    "Remove an OSD manually": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/storage/fast-volumes.md": { "Find the busy PVC": "test/e2e/csi/busy-claim.test.ts" },
   "docs/get-space-back.md": {

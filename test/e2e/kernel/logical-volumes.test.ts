@@ -158,7 +158,7 @@ describe("OSDs on logical volumes", () => {
     const id = await idOn(ofEncrypted);
     const before = (await deployedOsds()).find((osd) => osd.id === id);
     await startClientLoad("kept", undefined, 1);
-    const [annotate = ""] = commandsOf("docs/disks/replace.md", "Replace or remove an OSD");
+    const [annotate = ""] = commandsOf("docs/disks/replace.md", "Replace a disk");
     await kubectl(annotate.replaceAll("osd-1", `osd-${id}`).trim().split(" ").slice(1));
     await eventually(
       "the disk can be swapped",

@@ -173,14 +173,16 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     const node =
       tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)
         ?.name ?? "no node has osd.1";
-    const [empty = "", remove = ""] = commandsOf("docs/disks/replace.md", "Remove an OSD by hand");
+    const [empty = "", stop = "", purge = "", ...rest] = commandsOf(
+      "docs/disks/replace.md",
+      "Remove an OSD manually",
+    );
 
     await eventually("the OSD is safe to destroy", () => reader.do(empty), { seconds: 120 });
     const { spec } = await getObject<Deployment>(namespace, "deployment", "rook-ceph-osd-1");
     const old =
       spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_BLOCK_PATH")
         ?.value ?? "";
-    const [stop = "", purge = "", ...rest] = remove.trimEnd().split("\n");
     await reader.do(stop);
     await eventually("the OSD is down, and purged", () => reader.do(purge));
     await reader.do(filledIn(rest.join("\n"), { node2: node }));

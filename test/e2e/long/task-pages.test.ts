@@ -84,10 +84,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
   test(
     "a disk is replaced",
     async () => {
-      const [annotate = "", inspect = ""] = commandsOf(
-        "docs/disks/replace.md",
-        "Replace or remove an OSD",
-      );
+      const page = "docs/disks/replace.md";
+      // the second block watches the status until its reader interrupts it
+      const [annotate = "", , scanNode = ""] = commandsOf(page, "Replace a disk");
+      const [listDisks = ""] = commandsOf(page, "Verify the replacement");
       await reader.do(annotate);
       const wipedDisk = async () => {
         const message = (await readCephCluster()).status?.message ?? "";
@@ -101,8 +101,15 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       });
       await reader.edit("cluster.yaml", `"${old}"`, `"${await testCluster.addDisk(1)}"`);
       await reader.do("kubectl apply -f manifests/cluster.yaml");
+      const onNode1 = (commands: string) => reader.do(filledIn(commands, { node2: "node1" }));
+      await onNode1(scanNode);
 
-      expect(await reader.do(filledIn(inspect, { node2: "node1" }))).toMatch(/osd\.1 +up/);
+      await eventually(
+        "the new OSD is up",
+        async () => expect(await onNode1(listDisks)).toMatch(/^node1 +\S+ +1 .* up\b/m),
+        { seconds: 600, everyMs: 5000 },
+      );
+      await whenReady(namespace, "cephcluster", clusterName, 300);
     },
     timeout,
   );

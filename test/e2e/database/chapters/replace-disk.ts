@@ -1,4 +1,4 @@
-// docs/disks/replace.md, "Replace or remove an OSD", and docs/storage/volumes.md, "Resize a PVC".
+// docs/disks/replace.md, "Replace a disk", and docs/storage/volumes.md, "Resize a PVC".
 
 import { expect } from "@jest/globals";
 import { clusterFindings, clusterName } from "../../support/ceph-cluster.ts";
@@ -36,7 +36,9 @@ async function loseAndReplaceDisk(reader: Reader): Promise<void> {
   const id = await get(["deploy", "-l=failure-domain=node2"], ".items[0].metadata.labels.osd");
   const follow = (commands = "") =>
     reader.do(filledIn(commands, { "osd-1": `osd-${id}`, "destroy 1": `destroy ${id}` }));
-  const [annotate, findNewDisk] = commandsOf(page, "Replace or remove an OSD");
+  // the second block watches the status until its reader interrupts it
+  const [annotate, , scanNode] = commandsOf(page, "Replace a disk");
+  const [listDisks] = commandsOf(page, "Verify the replacement");
   const [stop, destroy] = commandsOf(page, "If no other host can take the data");
 
   // like an SSD whose controller has failed, it stays in /dev without its size and its data
@@ -50,7 +52,10 @@ async function loseAndReplaceDisk(reader: Reader): Promise<void> {
   await whenClusterSays("it is down");
   await follow(destroy);
   await swapDisk();
-  expect(await follow(findNewDisk)).toContain(`osd.${id} `);
+  await follow(scanNode);
+  const isUp = async () =>
+    expect(await follow(listDisks)).toMatch(new RegExp(`^node2 +\\S+ +${id} .* up\\b`, "m"));
+  await eventually("the new OSD is up", isUp, patiently);
 }
 
 async function growVolume(reader: Reader): Promise<void> {

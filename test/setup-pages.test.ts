@@ -182,6 +182,21 @@ describe("docs/operate/dedicated-nodes.md", () => {
     expect(await appsElsewhere(world)).toEqual([]);
   });
 
+  test("quotes the status of a cluster with an OSD on another node, which keeps running", async () => {
+    const world = await worldWith(objectsIn("cluster.yaml"), { nodes: 4 });
+    await world.settle();
+
+    await patchReserved(world, label);
+    await world.kube.mergePatch(CephCluster, key, placements[0] ?? {});
+    await world.settle();
+
+    const quoted = "no node could run its new Pod";
+    expect(textOf(page)).toContain(quoted);
+    expect((await world.cluster()).status?.message).toContain(quoted);
+    const osd = await world.kube.get(Deployment, { namespace, name: "rook-ceph-osd-3" });
+    expect(osd?.status?.readyReplicas).toBe(1);
+  });
+
   test("lets Ceph use a node of the control plane", async () => {
     const [toleration] = documentsOf(page, "Tolerate an existing taint");
     const world = await worldWith([mergePatch(usual[0], toleration) as KubeObject]);

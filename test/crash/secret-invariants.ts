@@ -67,7 +67,7 @@ export function watchSecrets(sim: SimCluster, say: (violation: string) => void):
   const judgeReport = (where: string, text: string): void => {
     judge(where, text);
     for (const value of privateValues())
-      if (text.includes(value)) return say(`there is a secret value in ${where}`);
+      if (text.includes(value)) return say(`there is a key or password in ${where}`);
   };
   const hearEntry = (
     level: string,

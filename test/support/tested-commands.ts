@@ -22,7 +22,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove everything": "test/e2e/support/quick-start.ts",
   },
   "docs/operate/settings.md": {
-    "Change a setting": "test/e2e/long/documented-commands.test.ts",
+    "Set a Ceph option": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/upgrade-ceph.md": {
     "Upgrade Ceph": "test/e2e/long/documented-commands.test.ts",
@@ -31,7 +31,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Upgrade the operator": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
   },
   "docs/operate/back-up.md": {
-    "Back up": "test/e2e/long/documented-commands.test.ts",
+    "Back up every hour": "test/e2e/long/documented-commands.test.ts",
+    "Back up without the CLI": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/dashboard.md": {
     "Log in through a forwarded port": "test/e2e/long/documented-commands.test.ts",
@@ -39,7 +40,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/operate/uninstall.md": {
     "After `jackdaw manifests`": "test/e2e/support/quick-start.ts",
     "What the charts leave": "test/e2e/charts.test.ts",
-    "Stop or uninstall the operator": "test/e2e/long/documented-commands.test.ts",
+    "Uninstall without Helm": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/change-the-cluster.md": {
     "Change the cluster": "test/e2e/database/chapters/change-cluster.ts",
@@ -53,7 +54,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Shut down all nodes": "test/e2e/long/documented-commands.test.ts", // with mounted volumes: test/e2e/csi/shutdown.test.ts
   },
   "docs/disks/add.md": {
-    "Select or add disks": "test/e2e/long/task-pages.test.ts",
+    "Add a disk": "test/e2e/long/task-pages.test.ts",
   },
   "docs/disks/replace.md": {
     "Replace a disk": "test/e2e/kernel/logical-volumes.test.ts",

@@ -178,7 +178,7 @@ describe("the single program under Rook's operator", () => {
 
   test("backup works with one more right, and so does the CronJob", async () => {
     const [byHand = ""] = commandsOf(page, "Back up");
-    const [byJob = ""] = commandsOf("docs/operate/back-up.md", "Back up");
+    const [byJob = ""] = commandsOf("docs/operate/back-up.md", "Back up every hour");
     await allowIn("--verb list --resource secrets");
 
     const printed = await asUser(`${byHand.trimEnd()} 2>&1; echo "key=$key"`);

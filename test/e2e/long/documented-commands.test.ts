@@ -85,7 +85,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: change a setting", async () => {
-    await reader.follow("docs/operate/settings.md", "Change a setting");
+    await reader.follow("docs/operate/settings.md", "Set a Ceph option");
 
     await eventually("Ceph has the option", async () =>
       expect(await ceph("config", "dump")).toContainEqual(
@@ -137,9 +137,10 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
       "emptyDir: {}",
     );
 
-    expect(await reader.follow("docs/operate/back-up.md", "Back up")).toMatch(
+    expect(await reader.follow("docs/operate/back-up.md", "Back up every hour")).toMatch(
       /Saved cluster \S+ to \/backups\/rook-ceph-/,
     );
+    await reader.follow("docs/operate/back-up.md", "Back up without the CLI");
     await expect(reader.do("kubectl create -f rook-ceph-mon.json")).rejects.toThrow(
       /already exists/,
     );
@@ -242,7 +243,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     );
     await operator.scale(1);
 
-    await reader.follow("docs/operate/uninstall.md", "Stop or uninstall the operator");
+    await reader.follow("docs/operate/uninstall.md", "Uninstall without Helm");
 
     expect(await kubectl(["get", "crd", "-o", "name"])).not.toContain("ceph.rook.io");
     await expect(kubectl(["get", "namespace", namespace])).rejects.toThrow(/not found/);

@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { commandBlocks } from "../../support/command-blocks.ts";
-import { cephCluster, clusterName, readCephCluster, toolbox } from "../support/ceph-cluster.ts";
+import {
+  cephCluster,
+  clusterName,
+  deployToolbox,
+  readCephCluster,
+  toolbox,
+} from "../support/ceph-cluster.ts";
 import { applyCeph, whenReady } from "../support/child-objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { kubectl } from "../support/kubectl.ts";
@@ -72,7 +78,8 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       kubectl create namespace ${second}
       kubectl -n ${namespace} exec deploy/rook-ceph-operator -- rook rights ${second} | kubectl apply -f -`);
     await applyCeph(second, "CephCluster", clusterName, spec);
-    await follow("docs/disks/add.md", ["Select or add disks"]);
+    await follow("docs/disks/add.md", ["Add a disk"]);
+    await deployToolbox();
     await whenReady(second, "cephcluster", clusterName, 300);
   }, timeout);
 

@@ -163,7 +163,7 @@ describe("the documented Applications under Argo CD", () => {
     ).toEqual(["rook-ceph"]);
     const [destroyData = "", deleteCluster = ""] = commandsOf(
       "docs/operate/uninstall.md",
-      "Stop or uninstall the operator",
+      "Uninstall without Helm",
     );
     await reader.do(`${destroyData}\n${deleteCluster}`);
     await reader.follow("docs/operate/uninstall.md", "What the charts leave");

@@ -39,7 +39,7 @@ export async function removeEverything(folder: Pick<UserFolder, "do">): Promise<
   await followerOf("docs/quick-start.md", () => folder)("Remove everything");
   const followUninstall = followerOf("docs/operate/uninstall.md", () => folder);
   // the third block is for an installation from the files in manifests/
-  await followUninstall("Stop or uninstall the operator", [0, 1]);
+  await followUninstall("Uninstall without Helm", [0, 1]);
   await followUninstall("After `jackdaw manifests`");
 }
 

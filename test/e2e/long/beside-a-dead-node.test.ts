@@ -5,10 +5,12 @@ import {
   type CephStatus,
   ceph,
   cephCluster,
+  clusterFindings,
   clusterName,
   deployToolbox,
   patchCephCluster,
   promptScrubs,
+  readCephCluster,
   toolbox,
   waitForReady,
 } from "../support/ceph-cluster.ts";
@@ -146,21 +148,41 @@ describe("a cluster on the host network", () => {
       );
     }, 1_500_000);
 
-    test("serves CephFS with an edited MDS", async () => {
-      await applyFilesystem("300Mi");
-
+    async function editMds(memory: string): Promise<void> {
+      await applyFilesystem(memory);
       await eventually(
         "the edited MDS is active",
         async () => {
-          const requests = (await servingPods("mds")).map(
-            ({ spec }) => spec?.containers[0]?.resources?.requests,
-          );
-          expect(requests).toEqual([{ memory: "300Mi" }]);
+          const containers = (await servingPods("mds")).map(({ spec }) => spec?.containers[0]);
+          expect(containers).toMatchObject([{ resources: { requests: { memory } } }]);
           await expectActiveMds();
         },
-        { ...slowly, seconds: 300 },
+        { ...slowly, seconds: 200 },
       );
-    }, 400_000);
+    }
+
+    test("serves CephFS with an edited MDS", () => editMds("300Mi"), 400_000);
+
+    test("edits the MDS also while a new image waits for the absent mon", async () => {
+      const { cephVersion } = (await readCephCluster()).spec;
+      const imagesOfMds = async () =>
+        (await servingPods("mds")).map(({ spec }) => spec?.containers[0]?.image);
+      const before = await imagesOfMds();
+      const image = "localhost/ceph:next";
+      for (const node of [1, 2, 4])
+        await testCluster.tagImage(node, await testCluster.cephImage(), image);
+      await patchCephCluster({ cephVersion: { image } });
+      await eventually(
+        "the status says what the update waits for",
+        async () => expect(await clusterFindings()).toMatch(/Updating mons.*waits.*mon.c/),
+        { ...slowly, seconds: 120 },
+      );
+
+      await editMds("400Mi");
+
+      expect(await imagesOfMds()).toEqual(before);
+      await patchCephCluster({ cephVersion });
+    }, 500_000);
 
     test("gives a renewed certificate to the two serving RGWs, of which one always serves", async () => {
       expect(await servedCertificates(1, 2)).toEqual(["first", "first"]);

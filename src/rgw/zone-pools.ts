@@ -100,7 +100,10 @@ export async function ensureZonePools(
     const initialPgs = pool === dataPoolOf(name) ? undefined : metadataPgs;
     return given === undefined ? [] : [{ ...common, name: pool, spec: given, initialPgs }];
   });
-  const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool, maps)));
+  // another object may have managed `.rgw.root` until now, so a difference proves no manual change
+  const passFor = (pool: WantedPool): PoolPass =>
+    pool.name === rootPool ? { ...pass, warnOfSetBack: () => undefined } : pass;
+  const found = await Promise.all(wanted.map((pool) => ensurePool(passFor(pool), pool, maps)));
   const used = [...shared.all, ...own, rootPool].filter((pool) =>
     wanted.every((each) => each.name !== pool),
   );

@@ -15,6 +15,7 @@ import { isStoredAs } from "../../ceph/stored-value.ts";
 import { blocked, done, recheck } from "../../reconcile/pass/outcome.ts";
 import type { Act } from "../../reconcile/pass/pass.ts";
 import type { StepResult } from "../../reconcile/pass/steps.ts";
+import { wasReady } from "../../reconcile/status/report.ts";
 import { differingOption, warnOfSetBack } from "../../reconcile/status/undone-change.ts";
 import { explainStore } from "./explain.ts";
 import { defaultOptionsOf, normalized, protocolOptionsOf } from "./flags.ts";
@@ -41,6 +42,16 @@ export async function ownOptions({ cluster, object }: World, ceph: Ceph): Promis
   return (await configDump(ceph)).filter(
     (each) => settingOwner(each) === section && !ofCluster.has(each.name),
   );
+}
+
+/**
+ * Whether an option's value in Ceph may come from a Secret, or from a former spec of the
+ * CephCluster. Both can change while the store stays Ready.
+ */
+function hadOtherSource({ object, cluster }: World, secrets: SecretInputs, name: string): boolean {
+  const { rgwConfigFromSecret } = gatewayOf(object);
+  const isFromSecret = name in secrets.options || name in normalized(rgwConfigFromSecret);
+  return isFromSecret || !wasReady(cluster);
 }
 
 /**
@@ -74,7 +85,8 @@ export async function ensureOptions(
       "ENOENT",
       "EPERM",
     );
-    const isSetBack = stored !== undefined && name in inSpec && !(name in fromSecrets);
+    const isSetBack =
+      stored !== undefined && name in inSpec && !hadOtherSource(world, secrets, name);
     if (error === undefined && isSetBack) {
       const option = differingOption({ section, name, value }, stored, "gateway.rgwConfig");
       warnOfSetBack(object, { record }, option);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import { objectOf } from "../../../test/support/store-objects.ts";
+import { objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { createStoreScene } from "../../../test/support/store-scene.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
@@ -9,7 +9,9 @@ import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import type { CephCommand } from "../../ceph/ceph.ts";
-import { Deployment } from "../../kube/index.ts";
+import { configDump } from "../../ceph/commands/config.ts";
+import { poolDetails } from "../../ceph/commands/pool.ts";
+import { Deployment, Secret } from "../../kube/index.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };
@@ -126,6 +128,68 @@ describe("a setting that somebody has changed in Ceph", () => {
       expect.stringContaining('the op mask of user ann from read back to "read, write, delete"'),
       expect.stringMatching(/the option debug_rgw of .* set gateway\.rgwConfig/),
     ]);
+  });
+});
+
+describe("a setting that another object has decided until now gets no Warning", () => {
+  const secret = (value: string) => ({
+    apiVersion: Secret.apiVersion,
+    kind: Secret.kind,
+    metadata: { namespace, name: "options" },
+    data: { threads: btoa(value) },
+  });
+  const fromSecret = { rgw_thread_pool_size: { name: "options", key: "threads", optional: true } };
+  const rgwConfig = { rgw_thread_pool_size: "100" };
+  const threadsIn = async (world: TestWorld) =>
+    (await configDump(world.ceph.admin())).find(({ name }) => name in rgwConfig)?.value;
+
+  test("a setting of .rgw.root, after the deletion of the oldest store", async () => {
+    const { world, create, remove } = await createStoreScene();
+    const quotaOfRoot = async () =>
+      (await poolDetails(world.ceph.admin())).find(({ pool_name }) => pool_name === ".rgw.root")
+        ?.quota_max_objects;
+    const spec = storeSpec(1);
+    const metadataPool = { ...spec.metadataPool, quotas: { maxObjects: 5000 } };
+    await create(CephObjectStore, "younger", { ...spec, metadataPool });
+    await world.settle();
+    expect(await quotaOfRoot()).toBe(0);
+
+    await remove(CephObjectStore, "my-store");
+    await world.settle();
+
+    expect(await quotaOfRoot()).toBe(5000);
+    expect(warningsOf(world)).toEqual([]);
+  });
+
+  test("an option of RGW whose value in a Secret becomes empty", async () => {
+    const { world, kube, patch, pass } = await createStoreScene();
+    await kube.create(Secret, secret("4711"));
+    const gateway = { rgwConfig, rgwConfigFromSecret: fromSecret };
+    await patch(CephObjectStore, "my-store", { gateway });
+    await world.settle();
+    expect(await threadsIn(world)).toBe("4711");
+
+    await kube.mergePatch(Secret, secret("").metadata, { data: secret("").data });
+    await pass(CephObjectStore, "my-store");
+
+    expect(await threadsIn(world)).toBe("100");
+    expect(warningsOf(world)).toEqual([]);
+  });
+
+  test("an option of RGW that leaves the CephCluster's spec", async () => {
+    const { world, kube, patch, pass } = await createStoreScene();
+    await kube.create(Secret, secret("4711"));
+    const cephConfigFromSecret = { "client.rgw.my.store.a": fromSecret };
+    await kube.mergePatch(CephCluster, cluster, { spec: { cephConfigFromSecret } });
+    await patch(CephObjectStore, "my-store", { gateway: { rgwConfig } });
+    await world.settle();
+    expect(await threadsIn(world)).toBe("4711");
+
+    await kube.mergePatch(CephCluster, cluster, { spec: { cephConfigFromSecret: null } });
+    await pass(CephObjectStore, "my-store");
+
+    expect(await threadsIn(world)).toBe("100");
+    expect(warningsOf(world)).toEqual([]);
   });
 });
 

@@ -77,6 +77,15 @@ export const mutants = [
     named: "a new spec",
   },
   {
+    name: "warns-of-a-former-secret",
+    what: "an event shows the value that the CephCluster took from a Secret",
+    file: "src/kinds/ceph-object-store/options.ts",
+    find: "isFromSecret || !wasReady(cluster)",
+    put: "isFromSecret",
+    test: undone,
+    named: "leaves the CephCluster",
+  },
+  {
     ...edit,
     name: "warns-of-an-old-edit",
     what: "a field that a user added long ago counts as an edit when the operator begins to set it",

@@ -99,7 +99,8 @@ function createOwnerCheck<T extends ManagedObject, Own extends string>(
       return false;
     }
     if (kind.kind.kind === CephCluster.kind && logged.get(namespace) !== other) {
-      deps.log.warn(explainOtherOperator(other), { namespace, name: object.metadata.name });
+      const message = explainOtherOperator(namespace, { own: deps.operatorNamespace, other });
+      deps.log.warn(message, { namespace, name: object.metadata.name });
       logged.set(namespace, other);
     }
     return true;

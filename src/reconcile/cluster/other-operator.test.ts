@@ -100,6 +100,21 @@ describe("an operator of another namespace", () => {
     expect(await world.kube.list(Deployment, { labels })).toHaveLength(1);
   });
 
+  test("offers the command that hands a cluster over while both operators run", async () => {
+    const { first, second, passOfSecond, takeLease, label, warnings } = await twoOperators();
+    await takeLease("rook-ceph");
+    await takeLease("other");
+
+    await passOfSecond();
+    expect(warnings[0]).toContain(
+      "kubectl -n rook-ceph label deployment -l app=rook-ceph-mon --overwrite rook.io/operator-namespace=other",
+    );
+    for (const mon of ["a", "b", "c"]) await label(mon, "other");
+    await passOfSecond();
+
+    expect([await yieldsTo(first), await yieldsTo(second)]).toEqual(["other", undefined]);
+  });
+
   test("proceeds if the Lease is missing or may not be read, but not after another error", async () => {
     const { second, takeLease } = await twoOperators();
     expect(await yieldsTo(second)).toBeUndefined();

@@ -1,5 +1,7 @@
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../api/if-installed.ts";
+import { command, sayCommand } from "../../daemons/diagnosis/advice.ts";
+import { operatorNamespaceLabel } from "../../daemons/labels.ts";
 import { apps, names } from "../../daemons/names.ts";
 import { operatorNamespaceOfMons } from "../../daemons/operator-namespace.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
@@ -41,7 +43,14 @@ export async function otherOperatorOf(
   return isHeld ? named : undefined;
 }
 
-/** For the log of the operator that yields. */
-export function explainOtherOperator(other: string): string {
-  return `The operator in namespace ${other} runs this cluster and holds its Lease, so this operator leaves the cluster and its objects alone; stop one of them, or start this one with --namespace ${other}`;
+/**
+ * For the log of the operator that yields. The Lease does not say which namespaces its holder
+ * watches, so the other operator may have given the cluster up; then only a new label helps.
+ */
+export function explainOtherOperator(
+  namespace: string,
+  { own, other }: { readonly own: string; readonly other: string },
+): string {
+  const handOver = command`kubectl -n ${namespace} label deployment -l app=${apps.mon} --overwrite ${operatorNamespaceLabel}=${own}`;
+  return `The operator in namespace ${other} runs this cluster and holds its Lease, so this operator leaves the cluster and its objects alone; stop one of them, or start this one with --namespace ${other}; to hand the cluster to this operator, which then restarts each daemon once, run ${sayCommand(handOver)}`;
 }

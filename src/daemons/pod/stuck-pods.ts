@@ -2,7 +2,7 @@
 // Its containers may still run. Kubernetes goes on counting such a Pod through its owner: the
 // strategy `Recreate` waits for it, and a budget allows no eviction once that owner is gone.
 
-import type { Deployment, Node, Pod, Stored } from "../../kube/index.ts";
+import type { Deployment, FieldChange, Node, Pod, Stored } from "../../kube/index.ts";
 import { named } from "../lookups.ts";
 import { hasEnded, isRolling } from "./pods.ts";
 import { isNodeReady } from "./schedulable-nodes.ts";
@@ -77,4 +77,11 @@ export function sayEndingPod({ name, node }: EndingPod): string {
 /** What ends the Pods that are stuck on a node. */
 export function sayToEndPods(node: string): string {
   return `if ${node} is not ready, bring it back, or switch it off and give it the taint node.kubernetes.io/out-of-service`;
+}
+
+/** Why the operator has patched a Pod, if the patch releases it. */
+export function explainRelease(changes: readonly FieldChange[]): string | undefined {
+  return changes.some(({ path, after }) => path[1] === "ownerReferences" && after === null)
+    ? "the Pod is stuck on a node that is not Ready, and Kubernetes must not wait for it"
+    : undefined;
 }

@@ -1,6 +1,7 @@
 import { isMdsOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { fsDump, type MdsInfo } from "../../ceph/commands/fs.ts";
 import { parseMonHost } from "../../ceph/mon-host.ts";
+import { daemonRunsSince } from "../../daemons/pod/daemon-container.ts";
 import { hasEnded } from "../../daemons/pod/pods.ts";
 import { asEnding, type EndingPod, isStuck } from "../../daemons/pod/stuck-pods.ts";
 import { Node, Pod } from "../../kube/index.ts";
@@ -40,8 +41,11 @@ export async function stuckMdss(
   const listed = [...standbys, ...filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))];
   // without a standby, a dead MDS keeps its rank for ever
   const heard = listed.filter(({ laggy_since }) => laggy_since === undefined);
-  const withOtherPod = new Set(pods.filter((pod) => !stuck.includes(pod)).map(mdsOf));
-  // a successor has the same name, so then only the address tells them apart
+  const successors = pods.filter((pod) => !stuck.includes(pod));
+  const withOtherPod = new Set(
+    successors.filter((pod) => daemonRunsSince(pod) !== undefined).map(mdsOf),
+  );
+  // a successor that runs has the same name, so then only the address tells them apart
   const runsIn = (pod: Pod, { name, addr }: MdsInfo) =>
     name === mdsOf(pod) && (!withOtherPod.has(name) || hasAddress(pod, addr));
   return stuck

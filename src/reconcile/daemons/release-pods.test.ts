@@ -1,16 +1,20 @@
 import { describe, expect, test } from "@jest/globals";
 import { drainNode } from "../../../test/support/drain-node.ts";
 import { change, cutPower, keyOf, request, sayOf } from "../../../test/support/mon-world.ts";
+import { type Line, loggerInto } from "../../../test/support/recorded-log.ts";
 import { storeSpec } from "../../../test/support/store-objects.ts";
 import { createSettledWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
 import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import type { FsMap } from "../../ceph/commands/fs.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 import { hasOwner } from "../../daemons/pod/stuck-pods.ts";
+import { clusterKind } from "../../kinds/ceph-cluster/kind.ts";
 import { Deployment, type Kind, KubeError, Node, Pod } from "../../kube/index.ts";
 import { powerAnnotation } from "../../simkube/index.ts";
+import { createReconciler } from "../create-reconciler.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const storageNodes = Object.keys(devices);
@@ -109,6 +113,44 @@ describe("a daemon that has left a dead node", () => {
     await run(world);
 
     expect(await memoryOf(world, "mgr")).toEqual(["600Mi"]);
+  });
+
+  test("that Deployment changes no more while its new Pod is refused", async () => {
+    const world = await withWorker();
+    await dieDuringEdit(world);
+    world.sim.store.setWebhook(({ kind }, object) => {
+      if (kind !== "Pod" || object.metadata.deletionTimestamp !== undefined) return object;
+      throw new KubeError("forbidden", "denied by a policy", { httpStatus: 403 });
+    });
+    const metadata = async () =>
+      (await world.kube.get(Deployment, keyOf("rook-ceph-mgr-a")))?.metadata;
+    await run(world, { passes: 5 });
+    const before = await metadata();
+
+    await run(world, { passes: 2 });
+
+    expect((await podsOf(world, "mgr")).map(hasOwner)).toEqual([false]);
+    expect(await metadata()).toEqual(before);
+  });
+
+  test("one line of the log says why its former Pod has changed", async () => {
+    const world = await withWorker();
+    await dieDuringEdit(world);
+    await world.clock.advance(120_000);
+    const lines: Line[] = [];
+    const deps = { ...world.dependencies, log: loggerInto(lines) };
+
+    await createReconciler(clusterKind, deps).reconcile(request, new AbortController().signal);
+
+    expect(lines.filter((line) => JSON.stringify(line).includes("Pod"))).toContainEqual(
+      expect.objectContaining({
+        message: "Updated",
+        name: request.name,
+        object: expect.stringContaining("Pod rook-ceph/rook-ceph-mgr-a-"),
+        why: expect.stringContaining("stuck on a node that is not Ready"),
+      }),
+    );
+    expect(lines.filter((line) => JSON.stringify(line).includes("stuck on"))).toHaveLength(1);
   });
 
   /** The API server refuses the release, as with OwnerReferencesPermissionEnforcement. */
@@ -227,6 +269,27 @@ describe.each<[string, Kind, object, string]>([
     await run(world);
     expect(await world.names(kind)).toEqual([]);
   });
+});
+
+test("a file system keeps its data while a stuck MDS is heard on another network", async () => {
+  const world = await withWorker(CephFilesystem, files);
+  await stopKubelet(world, "node4");
+  for (const node of storageNodes)
+    await change(world, Node, node, { spec: { unschedulable: true } });
+  await run(world, untilStuck);
+  // on the host network, Ceph's public network need not have the address of the Pod
+  world.ceph.surround(async ({ prefix }, run) => {
+    if (prefix !== "fs dump") return run();
+    const { standbys, filesystems, ...rest } = structuredClone(await run()) as FsMap;
+    for (const mds of [...standbys, ...filesystems.flatMap((fs) => Object.values(fs.mdsmap.info))])
+      Object.assign(mds, { addr: "192.0.2.4:6801/1" });
+    return { ...rest, standbys, filesystems };
+  });
+
+  await world.kube.delete(CephFilesystem, keyOf("data"));
+  await run(world, { passes: 3 });
+
+  expect(world.ceph.state()?.fsMap.filesystems.size).toBe(1);
 });
 
 test("a file system is Ready without its standby, whose former Pod is stuck", async () => {

@@ -1,6 +1,6 @@
 import { unlessKubeError } from "../../api/if-installed.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
-import { hasEnded, isRolling, timeOf } from "../../daemons/pod/pods.ts";
+import { creationFailure, hasEnded, isRolling, timeOf } from "../../daemons/pod/pods.ts";
 import { hasOwner, mayRelease } from "../../daemons/pod/stuck-pods.ts";
 import {
   Deployment,
@@ -51,7 +51,6 @@ export async function releaseStuckPods(
 
 /** If the API server refuses, the Pod keeps blocking, and the steps that wait for it name its node. */
 async function release({ kube, log }: Pick<Act, "kube" | "log">, pod: Stored<Pod>): Promise<void> {
-  const facts = { name: pod.metadata.name, node: pod.spec?.nodeName };
   const patch = { metadata: { uid: pod.metadata.uid, ownerReferences: null } };
   const refusal = await rejectionOf(() => kube.mergePatch(Pod, keyOf(pod), patch)).catch(
     (error: unknown) => {
@@ -59,13 +58,14 @@ async function release({ kube, log }: Pick<Act, "kube" | "log">, pod: Stored<Pod
       throw error;
     },
   );
-  if (refusal === undefined) log.info("released a stuck Pod", facts);
-  else log.warn("cannot release a stuck Pod", { ...facts, refusal });
+  if (refusal === undefined) return;
+  const object = `Pod ${pod.metadata.namespace}/${pod.metadata.name}`;
+  log.warn("cannot release a stuck Pod", { object, node: pod.spec?.nodeName, refusal });
 }
 
 /**
  * The Deployment controller reacts when a Pod is removed, but not when it loses its owner. So a
- * Deployment that already waits needs a change of its own.
+ * Deployment that already waits needs a change of its own. The roll-out removes the annotation again.
  */
 async function wake(
   { kube }: Pick<Act, "kube">,
@@ -74,7 +74,7 @@ async function wake(
 ): Promise<void> {
   const left = pods.filter((pod) => !hasEnded(pod));
   const hasOnlyReleased = left.length > 0 && !left.some(hasOwner);
-  if (!hasOnlyReleased || isRolling(deployment) || deployment.spec?.replicas === 0) return;
+  if (!hasOnlyReleased || !wouldStartPod(deployment)) return;
   const { uid, annotations } = deployment.metadata;
   const names = left
     .map(({ metadata }) => metadata.name)
@@ -83,4 +83,11 @@ async function wake(
   if (annotations?.[releasedAnnotation] === names) return;
   const patch = { metadata: { uid, annotations: { [releasedAnnotation]: names } } };
   await unlessKubeError(kube.mergePatch(Deployment, keyOf(deployment), patch), "notFound");
+}
+
+/** Whether only a former Pod can keep the Deployment from a new one. Otherwise each pass would wake it. */
+function wouldStartPod(deployment: Deployment): boolean {
+  const { replicas, paused } = deployment.spec ?? {};
+  const isStopped = replicas === 0 || paused === true;
+  return !isRolling(deployment) && !isStopped && creationFailure(deployment) === undefined;
 }

@@ -1,6 +1,7 @@
 import { logCommands } from "../../ceph/log-commands.ts";
+import { explainRelease } from "../../daemons/pod/stuck-pods.ts";
 import { explainRestart } from "../../daemons/rollout/explain-restart.ts";
-import { Deployment, type Kind } from "../../kube/index.ts";
+import { Deployment, type Kind, Pod } from "../../kube/index.ts";
 import {
   createPassLogger,
   type ExplainUpdate,
@@ -31,7 +32,12 @@ export function withPassLog(
   };
 }
 
+const explanations: ReadonlyMap<string, typeof explainRestart> = new Map([
+  [Deployment.kind, explainRestart],
+  [Pod.kind, explainRelease],
+]);
+
 const explainUpdate: ExplainUpdate = ({ kind }, changes) => {
-  const why = kind === Deployment.kind ? explainRestart(changes) : undefined;
+  const why = explanations.get(kind)?.(changes);
   return why === undefined ? undefined : { why };
 };

@@ -6,7 +6,7 @@ import type { Kind, KubeObject, ObjectKey } from "../../kube/object.ts";
 import { asStored, keyOf, type StoredKube } from "../../kube/stored.ts";
 import { describeChange, describePatched } from "./describe-change.ts";
 
-/** Returns further fields for the line of an update, such as why Pods restart. */
+/** Returns further fields for the line of an update or a patch, such as why Pods restart. */
 export type ExplainUpdate = (kind: Kind, changes: readonly FieldChange[]) => LogFields | undefined;
 
 /** What a write has done; undefined if it has changed nothing. */
@@ -69,7 +69,7 @@ export function logWrites(kube: Kube, log: Logger, explain?: ExplainUpdate): Sto
         log,
         { verb: "patch", kind, key, options },
         kube.mergePatch(kind, key, patch, options),
-        () => patched(patch),
+        () => patched(patch, (changes) => explain?.(kind, changes)),
       ),
     delete: (kind, key, options) =>
       logged(log, { verb: "delete", kind, key }, kube.delete(kind, key, options), (wasThere) =>
@@ -121,11 +121,14 @@ function logged<Answer>(
   return answer.then(onAnswer, onError);
 }
 
-function patched(patch: MergePatch): Effect {
+function patched(
+  patch: MergePatch,
+  explain: (changes: readonly FieldChange[]) => LogFields | undefined,
+): Effect {
   const isPrecondition = ({ path: [part, field] }: FieldChange) =>
     part === "metadata" && (field === "uid" || field === "resourceVersion");
   const changes = differences({}, patch).filter((change) => !isPrecondition(change));
-  return { message: "Updated", fields: limited(changes.map(describePatched)) };
+  return { message: "Updated", ...explain(changes), fields: limited(changes.map(describePatched)) };
 }
 
 function limited(fields: readonly string[]): readonly string[] {

@@ -18,6 +18,12 @@ export const mutants = [
   ]),
   ...inFile("src/reconcile/daemons/release-pods.ts", released, [
     ["stuck-pod-wakes-nothing", "already waits", "if (!hasOnlyReleased ||", "if (true ||"],
+    [
+      "stuck-pod-wakes-for-ever",
+      "changes no more",
+      " && creationFailure(deployment) === undefined",
+      "",
+    ],
   ]),
   ...inFile(`${engine}/observe.ts`, released, [
     [
@@ -36,6 +42,14 @@ export const mutants = [
       "file system keeps the data",
       "if (stuck !== undefined) return stuck;",
       "",
+    ],
+  ]),
+  ...inFile("src/kinds/ceph-filesystem/stuck-mdss.ts", released, [
+    [
+      "stuck-pod-has-a-pending-successor",
+      "another network",
+      "daemonRunsSince(pod) !== undefined",
+      "true",
     ],
   ]),
   ...inFile("src/kinds/ceph-object-store/gateways-left.ts", released, [

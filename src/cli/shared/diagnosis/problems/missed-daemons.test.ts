@@ -3,14 +3,14 @@ import { remediesOf, statusScene } from "../../../../../test/support/status-scen
 import { type FsMap, fsDump } from "../../../../ceph/commands/fs.ts";
 
 /** The status while Ceph calls the MDSs in these states laggy, and raises no health check. */
-async function withLaggy(states: readonly string[]) {
+async function withLaggy(states: readonly string[], edit = (map: FsMap) => map) {
   const { world, look } = await statusScene();
   world.ceph.surround(async ({ prefix }, run) => {
     if (prefix !== "fs dump") return run();
     const map = structuredClone(await run()) as FsMap;
     for (const mds of map.filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info)))
       if (states.includes(mds.state)) Object.assign(mds, { laggy_since: "2025-01-01T00:00:00Z" });
-    return map;
+    return edit(map);
   });
   return look();
 }
@@ -20,6 +20,20 @@ test("a file system whose MDSs are all laggy is an outage, although their Pods a
     state: "outage",
     problems: [{ code: "MDSsLaggy", claims: ["shop/files"] }],
   });
+});
+
+test.each([
+  [true, "outage"],
+  [false, "healthy"],
+])("with refuse_standby_for_another_fs %s, another's standby means %s", async (refuses, state) => {
+  const status = await withLaggy(["up:active", "up:standby-replay"], (map) => {
+    for (const { mdsmap } of map.filesystems)
+      Object.assign(mdsmap.flags_state, { refuse_standby_for_another_fs: refuses });
+    const standby = { gid: 1, name: "other-b", rank: -1, addr: "", join_fscid: 99 };
+    return { ...map, standbys: [{ ...standby, state: "up:standby" }] };
+  });
+
+  expect(status.state).toBe(state);
 });
 
 test.each(["up:active", "up:standby-replay"])(

@@ -2,7 +2,12 @@
 
 import { isIPv6 } from "node:net";
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
-import { type MdsInfo, type MdsMap, takingOver } from "../../../../ceph/commands/fs.ts";
+import {
+  type Filesystem,
+  type MdsInfo,
+  type MdsMap,
+  takingOver,
+} from "../../../../ceph/commands/fs.ts";
 import { visible } from "../../../../ceph/quote.ts";
 import { parseStamp } from "../../../../ceph/stamp.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
@@ -52,7 +57,7 @@ export function cephCauses(seen: Observed): Problem[] {
     : (around.fsMap?.filesystems ?? []);
   return [
     ...keptDown(seen, around),
-    ...maps.flatMap(({ mdsmap }) => laggyMdsProblems(seen, around, mdsmap)),
+    ...maps.flatMap((filesystem) => laggyMdsProblems(seen, around, filesystem)),
     ...maps.flatMap(({ mdsmap }) => rankProblems(seen, around, mdsmap)),
   ];
 }
@@ -114,12 +119,19 @@ const isLaggy = ({ laggy_since }: MdsInfo) => laggy_since !== undefined;
  * Ceph gives the rank of a silent MDS to a standby. Without a standby that answers, the MDS keeps
  * its rank and its state, and is only marked as laggy.
  */
-function laggyMdsProblems(seen: Observed, around: Surroundings, map: MdsMap): Problem[] {
+function laggyMdsProblems(
+  seen: Observed,
+  around: Surroundings,
+  { id, mdsmap: map }: Filesystem,
+): Problem[] {
   const { standbys = [], ranked = [] } = Object.groupBy(Object.values(map.info), ({ state }) =>
     state === "up:standby-replay" ? "standbys" : "ranked",
   );
   const daemons = ranked.filter(isLaggy).map(({ name }) => ({ type: "mds", id: name }));
-  const hasStandby = [...standbys, ...(around.fsMap?.standbys ?? [])].some((mds) => !isLaggy(mds));
+  const isAccepted = ({ join_fscid = -1 }: MdsInfo) =>
+    map.flags_state.refuse_standby_for_another_fs !== true || [id, -1].includes(join_fscid);
+  const idle = (around.fsMap?.standbys ?? []).filter(isAccepted);
+  const hasStandby = [...standbys, ...idle].some((mds) => !isLaggy(mds));
   if (daemons.length === 0 || hasStandby) return [];
   return [
     {

@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { change } from "../../../../../test/support/mon-world.ts";
+import { change, cutPower } from "../../../../../test/support/mon-world.ts";
 import { commandsOf, statusScene } from "../../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../../test/support/store-objects.ts";
 import { CephObjectStore } from "../../../../api/ceph-object-store/ceph-object-store.ts";
@@ -43,4 +43,21 @@ test("MDSs and RGWs that needlessly share a node get a warning, with the Pod to 
   for (const line of [ofMds, ofRgw]) await kube.delete(Pod, keyOf(line.split(" ").at(-1) ?? ""));
   await after(60, 30);
   expect(await warningsAfter(1200)).toEqual([]);
+});
+
+test("a former Pod that is stuck on a dead node does not hide that MDSs share a node", async () => {
+  const { world, kube, after } = await statusScene();
+  const pods = await kube.list(Pod, { labels: { app: "rook-ceph-mds" } });
+  const [dead = "", shared = ""] = pods.map(({ spec }) => spec?.nodeName);
+  const free = ["node1", "node2", "node3"].find((name) => name !== dead && name !== shared) ?? "";
+  await change(world, Node, free, { spec: { unschedulable: true } });
+  await cutPower(world, dead);
+  await after(600, 200);
+  await change(world, Node, free, { spec: { unschedulable: false } });
+
+  const { problems } = await after(600, 300);
+
+  expect(problems.map(({ summary }) => summary)).toContain(
+    `All 2 MDSs of file system myfs run on node ${shared}`,
+  );
 });

@@ -8,6 +8,7 @@ import { advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
 import { podFit } from "../../../../daemons/pod/pod-fit.ts";
 import { hasEnded, isReady, readySince, timeOf } from "../../../../daemons/pod/pods.ts";
+import { isStuck } from "../../../../daemons/pod/stuck-pods.ts";
 import type { Node, Pod, Stored } from "../../../../kube/index.ts";
 import { sayObjects } from "../../../../text.ts";
 import type { Observed } from "../observe.ts";
@@ -29,7 +30,8 @@ const spreadTypes = [
  */
 export function sharedNodeProblems(seen: Observed, away: readonly Away[]): Problem[] {
   if (away.some(({ node }) => node?.spec?.unschedulable === true)) return [];
-  const pods = seen.workloads.pods.filter((pod) => !hasEnded(pod));
+  // the former Pods on a dead node stay for as long as it is away
+  const pods = seen.workloads.pods.filter((pod) => !hasEnded(pod) && !isStuck(pod, seen));
   return spreadTypes.flatMap(({ app, label, daemons, object }) => {
     const byObject = Map.groupBy(
       labelled(pods, "app", app),

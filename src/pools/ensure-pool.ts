@@ -197,8 +197,10 @@ async function limitToNextStep(
   const isRising = goal.minSize > pool.min_size && next.some(isResizing);
   const risk = isRising ? await riskOfStop(pass) : undefined;
   // no budget closes for a size that Ceph refuses, and only the attempt gets Ceph's reason
-  const size = goalOf(pool, next, facts.option).size;
-  if (risk !== undefined && !(await willRefuseSize(pass.ceph, pool, size)))
+  const step = goalOf(pool, next, facts.option);
+  // that also holds for a step towards such a size, which is harmless if it keeps min_size
+  const size = step.minSize > pool.min_size ? step.size : goal.size;
+  if (risk !== undefined && !(await willRefuseSize(pass, pool, size)))
     return { actions: next.filter((action) => !isResizing(action)), delay: { type: risk, goal } };
   return { actions: next, delay: progress && { type: "addingCopies", ...progress } };
 }

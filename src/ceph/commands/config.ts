@@ -18,6 +18,16 @@ export function configDump(ceph: Ceph): Promise<readonly ConfigSetting[]> {
 }
 
 /**
+ * The value with which a daemon such as `mon.a` runs, whether that is stored, in its ceph.conf or the
+ * default. It needs an active mgr; `ENOENT` until the daemon has reported to that.
+ */
+export async function runningValue(ceph: Ceph, who: string, key: string): Promise<string> {
+  return String(
+    await ceph.command<unknown>({ prefix: "config show", who, key }, { target: "mgr" }),
+  );
+}
+
+/**
  * The name under which Ceph stores an option. Users also write blanks, as in a ceph.conf, and
  * dashes, as on a command line. Only the option of a mgr module can really contain a dash.
  */

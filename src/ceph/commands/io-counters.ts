@@ -2,6 +2,7 @@
 
 import type { Ceph } from "../ceph.ts";
 import { CephError } from "../ceph-error.ts";
+import { runningValue } from "./config.ts";
 import { mgrStat } from "./mgr.ts";
 import type { RbdPlace } from "./rbd.ts";
 
@@ -72,10 +73,9 @@ export async function imageCounters(
 export async function statsPeriodMs(ceph: Ceph): Promise<number> {
   const { available, active_name } = await mgrStat(ceph);
   if (!available) throw new CephError("EAGAIN", "mgr stat", "no mgr is active");
-  const command = { prefix: "config show", who: `mgr.${active_name}`, key: "mgr_stats_period" };
-  const seconds = Number(await ceph.command<unknown>(command, { target: "mgr" }));
+  const seconds = Number(await runningValue(ceph, `mgr.${active_name}`, "mgr_stats_period"));
   if (!(seconds > 0))
-    throw new CephError("EIO", command.prefix, "mgr_stats_period is no positive number");
+    throw new CephError("EIO", "config show", "mgr_stats_period is no positive number");
   return seconds * 1000;
 }
 

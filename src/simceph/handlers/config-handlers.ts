@@ -1,5 +1,6 @@
 import { globalSetting, type SimState } from "../state/sim-state.ts";
 import { describeOption, parseOwner, parseSetting } from "./config-rules.ts";
+import { mostPgsOfOsd } from "./pool-limits.ts";
 import { refuse, type SimCall, type SimHandlers, text } from "./sim-command.ts";
 
 /** The mons' configuration database and key-value store. */
@@ -12,6 +13,10 @@ export const configHandlers: Readonly<SimHandlers> = {
         a.mask.localeCompare(b.mask),
     ),
   "config help": (call) => describeOption(call, text(call, "key")),
+  "config show": (call) => {
+    if (text(call, "key") === "mon_max_pg_per_osd") return mostPgsOfOsd(call.state);
+    throw refuse(call, "EINVAL", "option not known to the simulated mgr");
+  },
   "config set": (call) => {
     const { section, mask, name, key } = place(call);
     const value = parseSetting(call, name, text(call, "value"));

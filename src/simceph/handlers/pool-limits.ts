@@ -22,7 +22,7 @@ export function checkPgNum(
       "ERANGE",
       `'pg_num' must be greater than 0 and less than or equal to ${mostOfPool}`,
     );
-  const most = Number(globalSetting(state, "mon_max_pg_per_osd", ["mon"]) ?? mostOfOsd);
+  const most = mostPgsOfOsd(state);
   const others = state.pools
     .filter(({ pool }) => pool !== instead?.pool)
     .reduce((sum, pool) => sum + pool.pg_num_target * pool.size, 0);
@@ -35,10 +35,15 @@ export function checkPgNum(
     );
 }
 
+/** The `mon_max_pg_per_osd` with which the mons run. */
+export function mostPgsOfOsd(state: SimState): number {
+  return Number(globalSetting(state, "mon_max_pg_per_osd", ["mon"]) ?? mostOfOsd);
+}
+
 /** Rejects a size with too many PGs for each OSD. Only pools with the same rule count. */
 export function checkLargerSize(call: SimCall, pool: SimPool, size: number): void {
   const { state } = call;
-  const most = Number(globalSetting(state, "mon_max_pg_per_osd", ["mon"]) ?? mostOfOsd);
+  const most = mostPgsOfOsd(state);
   const copies = state.pools
     .filter((each) => each.crush_rule === pool.crush_rule && each.pool !== pool.pool)
     .reduce((sum, each) => sum + each.pg_num_target * each.size, pool.pg_num * size);

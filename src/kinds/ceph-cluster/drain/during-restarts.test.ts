@@ -174,9 +174,9 @@ describe.each([
 });
 
 describe("a pool that gets a third copy", () => {
-  async function withPool(parameters: Record<string, string> = {}): Promise<TestWorld> {
+  async function withPool(parameters: Record<string, string> = {}, size = 2): Promise<TestWorld> {
     const world = await settled();
-    const spec = { replicated: { size: 2 }, parameters };
+    const spec = { replicated: { size, requireSafeReplicaSize: false }, parameters };
     await world.kube.create(CephBlockPool, objectOf(CephBlockPool, "images", spec));
     await world.settle();
     await run(world, { passes: 2, everyMs: 30_000 });
@@ -211,14 +211,38 @@ describe("a pool that gets a third copy", () => {
     expect([minSizeIn(world), await changed(world, "osd")]).toEqual([2, 3]);
   });
 
+  const manyPgs = { pg_autoscale_mode: "off", pg_num: "256" };
+  const messageOf = async (world: TestWorld) =>
+    (await world.conditionOf(CephBlockPool, "images", "Ready"))?.message;
+
+  test("waits for the budget if the mons run with a higher limit of PGs than they store", async () => {
+    const world = await withPool(manyPgs);
+    // as with the option in rook-config-override
+    world.ceph.surround(async ({ prefix }, run) => (prefix === "config show" ? 600 : run()));
+
+    await grow(world);
+    await world.reconcileOthers();
+
+    expect(await messageOf(world)).toContain("until PodDisruptionBudget");
+  });
+
+  test("gets its second copy and Ceph's reason if Ceph refuses only the third", async () => {
+    const world = await withPool(manyPgs, 1);
+
+    await grow(world);
+    await run(world, { passes: 4, everyMs: 60_000 });
+
+    expect(await messageOf(world)).toContain("exceeds the mon_max_pg_per_osd");
+  });
+
   test.each([
-    ["too many PGs", { pg_autoscale_mode: "off", pg_num: "256" }, "exceeds the mon_max_pg_per_osd"],
+    ["too many PGs", manyPgs, "exceeds the mon_max_pg_per_osd"],
     ["a flag", { nosizechange: "true" }, "unset nosizechange"],
   ])("blocks no drain if Ceph refuses the size for %s", async (_, parameters, words) => {
     const world = await withPool(parameters);
     await grow(world);
     await run(world, { passes: 3, everyMs: 15_000 });
-    expect((await world.conditionOf(CephBlockPool, "images", "Ready"))?.message).toContain(words);
+    expect(await messageOf(world)).toContain(words);
 
     const drain = drainNode(world.sim.store, world.clock, "node2");
     await run(world, { passes: 5, everyMs: 30_000 });

@@ -50,7 +50,7 @@ export async function risingPools(world: World, act: Act): Promise<RisingPool[]>
   for (const { pool, object, spec } of managed) {
     if (!raisesMinSize(pool, spec, option)) continue;
     const size = changesSize(pool, spec) ? sizeOf(spec) : pool.size;
-    if (!(await willRefuseSize(act.ceph, pool, size)))
+    if (!(await willRefuseSize({ ceph: act.ceph, status: world.ceph?.status }, pool, size)))
       rising.push({ pool: pool.pool_name, object });
   }
   return rising;

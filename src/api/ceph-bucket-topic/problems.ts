@@ -40,7 +40,8 @@ function uriProblems(type: keyof typeof schemes, uri: string): SpecProblem[] {
   const starts = schemes[type].map((scheme) => `${scheme}://`);
   if (starts.some((start) => uri.startsWith(start)) && !/\s/.test(uri) && URL.parse(uri)?.hostname)
     return [];
-  const value = uri.includes("@") ? `…${uri.slice(uri.lastIndexOf("@"))}` : uri;
+  // a password may precede the host, and a webhook's token may be in the query
+  const value = uri.replace(/^.*@/s, "…@").replace(/\?.*/s, "?…");
   return [
     {
       field: `endpoint.${type}.uri`,

@@ -197,6 +197,7 @@ test.each([
   [{}, "endpoint", []],
   [{ http: { uri: "http://a" }, kafka: { uri: "kafka://a" } }, "endpoint", ["http", "kafka"]],
   [{ amqp: { uri: "http://me:secret@a", exchange: "b" } }, "endpoint.amqp.uri", "…@a"],
+  [{ http: { uri: "hooks/a?token=sesame" } }, "endpoint.http.uri", "hooks/a?…"],
   [
     { kafka: { uri: "kafka://a", userSecretRef: { name: "a", key: "b" } } },
     "endpoint.kafka.passwordSecretRef",

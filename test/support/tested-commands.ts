@@ -25,10 +25,11 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Set a Ceph option": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/upgrade-ceph.md": {
-    "Upgrade Ceph": "test/e2e/long/documented-commands.test.ts",
+    "Start the upgrade": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/upgrade-the-operator.md": {
-    "Upgrade the operator": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
+    "Upgrade with kubectl": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
+    "Verify the upgrade": "test/e2e/long/update-operator.test.ts",
   },
   "docs/operate/back-up.md": {
     "Back up every hour": "test/e2e/long/documented-commands.test.ts",

@@ -95,7 +95,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
   });
 
   test("operating: update Ceph", async () => {
-    await reader.follow("docs/operate/upgrade-ceph.md", "Upgrade Ceph", {
+    await reader.follow("docs/operate/upgrade-ceph.md", "Start the upgrade", {
       "v20.2.4": "v20.2",
       NEWER: "v20.2",
     });
@@ -114,7 +114,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     // update-operator.test.ts has the other steps
     const [, , withFiles = "", rights = ""] = commandsOf(
       "docs/operate/upgrade-the-operator.md",
-      "Upgrade the operator",
+      "Upgrade with kubectl",
     );
 
     const printed = await reader.do(filledIn(withFiles + rights, { ...image, NAMESPACE: "other" }));

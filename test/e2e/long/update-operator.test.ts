@@ -79,10 +79,9 @@ test("the manual's update from the last release ends with the new operator, and 
   await commitWorkingTree(clone);
   await symlink(join(top, "node_modules"), join(clone, "node_modules"));
   const commit = (await typeIn(clone, "git rev-parse --short=12 HEAD")).trim();
-  const [build = "", apply = "", , , check = ""] = commandsOf(
-    "docs/operate/upgrade-the-operator.md",
-    "Upgrade the operator",
-  );
+  const page = "docs/operate/upgrade-the-operator.md";
+  const [build = "", apply = ""] = commandsOf(page, "Upgrade with kubectl");
+  const [check = ""] = commandsOf(page, "Verify the upgrade");
   // as in a user's shell, since the exit code of `status` is about the cluster
   const checked = () => typeIn(clone, `set +o pipefail\n${check}`);
   await typeIn(clone, "make build");

@@ -1,4 +1,4 @@
-// docs/operate/upgrade-ceph.md, "Upgrade Ceph", and docs/keys.md.
+// docs/operate/upgrade-ceph.md, "Start the upgrade", and docs/keys.md.
 
 import { expect } from "@jest/globals";
 import { ceph } from "../../support/ceph-cluster.ts";
@@ -27,7 +27,7 @@ export async function updateCeph(reader: Reader): Promise<void> {
   expect(await mappedWith()).toContain("name=csi-rbd-node,");
 
   const episode = await observe(reader, "update of Ceph and its keys", async () => {
-    await reader.follow("docs/operate/upgrade-ceph.md", "Upgrade Ceph", { NEWER: tag });
+    await reader.follow("docs/operate/upgrade-ceph.md", "Start the upgrade", { NEWER: tag });
     await reader.follow(keys, "Replace the keys of daemons");
     await reader.do(filledIn(askForKeys, { '"keyType":"aes256k",': "" }));
   });

@@ -91,10 +91,12 @@ async function operate(subject: MdsSubject, places: Record<string, string>) {
         if (state !== "up:standby-replay") ranked.set(gid, `${name} in ${mdsmap.fs_name}`);
     const filesystem = filesystemIn(map, "myfs");
     if (filesystem === undefined) throw new Error("there is no file system myfs");
-    return ensureRanks({ object, now: 0 }, { ceph }, filesystem, {
+    return ensureRanks({ object, now: 0 }, { ceph, record: () => {} }, filesystem, {
       map,
       loans: loansOf(object, map),
       versions: "alike",
+      own: [],
+      deployments: [],
       away: 0,
       isOverrideUnreadable: false,
       isAsSeen: async () => true,

@@ -149,3 +149,17 @@ test.each([{}, { [doNotReconcileLabel]: "true" }])(
     expect((await get("rgw-my-store-a")).spec.replicas).toBe(2);
   },
 );
+
+test.each(["mds-myfs-b", "rgw-my-store-a"])(
+  "a daemon that a user has scaled to 0 stays so, before Kubernetes has ended its Pod: %s",
+  async (daemon) => {
+    const { world, get, patch } = await scene();
+    await patch(daemon, { spec: { replicas: 0 } });
+
+    // the first pass may only apply the Deployment without its number of Pods
+    await world.reconcileOthers();
+    await world.reconcileOthers();
+
+    expect((await get(daemon)).spec.replicas).toBe(0);
+  },
+);

@@ -353,3 +353,21 @@ test("a mon whose Pod is refused stays in the monmap, and gets no successor", as
   expect(message).toMatch(/mon b on node2 has no Pod.*repair that webhook/);
   expect(message).not.toContain("will be replaced");
 });
+
+test("a mon whose Pod was refused for long gets time to start, once it has one", async () => {
+  const world = await startWith(3, { network: { provider: "host" } });
+  const accept = world.sim.faults.refusePods(() => "exceeded quota");
+  const podsOfB = () => world.kube.list(Pod, { labels: { mon: "b" } });
+  const [pod] = await podsOfB();
+  await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+  await live(world, 900);
+  accept();
+  // Kubernetes tries again after up to 17 minutes
+  while ((await podsOfB()).length === 0) await world.clock.advance(100);
+
+  await live(world, 10);
+
+  expect((await monsOf(world)).members).toBe("abc");
+  await live(world, 30);
+  expect((await monsOf(world)).quorum).toBe("abc");
+});

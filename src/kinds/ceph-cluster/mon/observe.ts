@@ -19,6 +19,7 @@ import {
   isReady,
   readySince,
   runningSince,
+  timeOf,
 } from "../../../daemons/pod/pods.ts";
 import { scaledDown } from "../../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
@@ -138,6 +139,8 @@ export interface MonView extends MonLocation {
    * Only for a mon that is not in quorum: since when its node lets it start; see `mayStartSince`.
    */
   readonly mayStartSince?: number | undefined;
+  /** Only for a mon that is not in quorum: when its Pod was created, unless that has crashed. */
+  readonly startsSince?: number | undefined;
   /**
    * Only for a mon that is not in quorum: its node cannot pull its image, and no Pod shows that
    * another node can.
@@ -387,11 +390,12 @@ function obstaclesOf(
   node: Node | undefined,
   location: MonLocation,
   allPods: readonly Pod[],
-): Pick<MonView, "mayStartSince" | "waitsForNode" | "lacksImage"> {
+): Pick<MonView, "mayStartSince" | "startsSince" | "waitsForNode" | "lacksImage"> {
   const imageOf = ({ spec }: Pod) => spec?.containers[0]?.image;
   const hasNoNode = pods.length > 0 && pods.every(({ spec }) => !spec?.nodeName);
   return {
     mayStartSince: mayStartSince(pods, node),
+    startsSince: timeOf(pods.find(isOnFirstAttempt)?.metadata.creationTimestamp),
     waitsForNode: hasNoNode && (location.node === "takesPods" || location.isMovable === true),
     lacksImage: pods.some(
       (pod) =>
@@ -400,6 +404,10 @@ function obstaclesOf(
     ),
   };
 }
+
+const isOnFirstAttempt = ({ metadata, status }: Pod): boolean =>
+  metadata.deletionTimestamp === undefined &&
+  (status?.containerStatuses ?? []).every(({ restartCount }) => restartCount === 0);
 
 const monOf = (object: Deployment | Service): string => object.metadata.labels?.["mon"] ?? "";
 

@@ -172,6 +172,23 @@ describe("the RGWs of a store", () => {
     expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(2);
   });
 
+  test("keep the last one serving if a successor crashes, and then loses its node", async () => {
+    const { world, pods, edit, watch } = await scene({ port: 80, instances: 3, hostNetwork: true });
+    await takeAway(world, ["node3"]);
+    world.sim.faults.onStart((pod) =>
+      isChanged(pod) ? { type: "crash", exitCode: 1, message: "bad setting" } : undefined,
+    );
+    await edit();
+    await watch(40);
+    const nodes = (await pods()).filter(isChanged).flatMap(({ spec }) => spec?.nodeName ?? []);
+    expect(nodes).toHaveLength(1);
+    await takeAway(world, nodes);
+
+    const seen = await watch(10);
+
+    expect(Math.min(...seen.map(({ serving }) => serving.length))).toBe(1);
+  });
+
   test("keep serving on a cordoned node, although another has no node", async () => {
     const { world, edit, watch } = await scene({ port: 80, instances: 3, hostNetwork: true });
     await takeAway(world, ["node3"]);

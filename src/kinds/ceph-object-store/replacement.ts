@@ -1,6 +1,13 @@
 import { storeLabel } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { needsNoMore, podFit } from "../../daemons/pod/pod-fit.ts";
-import { hasEnded, hasOnlyNewPods, isReady, readySince } from "../../daemons/pod/pods.ts";
+import {
+  appliedAt,
+  hasEnded,
+  hasOnlyNewPods,
+  isReady,
+  readySince,
+  timeOf,
+} from "../../daemons/pod/pods.ts";
 import {
   type Deployment,
   type Node,
@@ -119,6 +126,8 @@ const isObserved = ({ metadata, status }: Deployment): boolean =>
  *    Pod that fits nowhere would stop one RGW after the other.
  * 3. Kubernetes chooses which RGW stops, so the place of each must suit a successor.
  * 4. The only RGW stops only for a successor that needs no more than it has.
+ * 5. It does not stop if the others have lost their nodes during the roll-out. They may have been
+ *    successors that crashed.
  */
 function fewestServing(
   deployment: Deployment,
@@ -134,10 +143,23 @@ function fewestServing(
   const placed = pods.filter(
     (pod) => pod.spec?.nodeName && pod.metadata.deletionTimestamp === undefined && !hasEnded(pod),
   );
+  if (placed.length === 1 && hasLostNodeSinceChange(deployment, pods)) return present;
   const suitsSuccessor = placed.length === 1 ? makesRoom : mayGiveWay;
   if (!placed.every((pod) => suitsSuccessor(pod, deployment, around))) return present;
   const isAnyWithoutNode = placed.length > 0 && placed.length < replicas;
   return isAnyWithoutNode ? Math.min(present ?? replicas, placed.length - 1) : present;
+}
+
+/** Milliseconds after a change of a Deployment within which Kubernetes creates its first Pods. */
+const firstPodsMs = 10_000;
+
+/** Whether a Pod without a node is younger than those that the last change has brought. */
+function hasLostNodeSinceChange(deployment: Deployment, pods: readonly Pod[]): boolean {
+  const firstPodsAt = (appliedAt(deployment) ?? 0) + firstPodsMs;
+  return pods.some(
+    ({ metadata, spec }) =>
+      !spec?.nodeName && (timeOf(metadata.creationTimestamp) ?? 0) > firstPodsAt,
+  );
 }
 
 /** Whether a node would take a further Pod of the Deployment, as far as the operator can tell. */

@@ -181,12 +181,14 @@ describe("the page on replacing a disk", () => {
   const untilMessageSays = (words: string) =>
     eventually(words, async () => expect(await clusterFindings()).toContain(words), slowly);
 
-  async function addDisk(): Promise<void> {
+  /** Gives the node a new disk, and lists it in the spec. */
+  async function addDisk(where: "instead of the old one" | "beside the others"): Promise<void> {
     const name = await testCluster.addDisk(Number(node.slice("node".length)));
     const { storage } = (await readCephCluster()).spec as { storage: Storage };
-    const nodes = storage.nodes.map((each) =>
-      each.name === node ? { ...each, devices: [...each.devices, { name }] } : each,
-    );
+    const nodes = storage.nodes.map((each) => {
+      const kept = where === "beside the others" ? each.devices : [];
+      return each.name === node ? { ...each, devices: [...kept, { name }] } : each;
+    });
     await patchCephCluster({ storage: { nodes } });
   }
 
@@ -205,7 +207,7 @@ describe("the page on replacing a disk", () => {
     await reader.do(destroy);
     await untilMessageSays("is the wiped disk of OSD 1");
     expect(await reader.do(`timeout 15 ${watch.trim()} || true`)).toContain("wiped disk of OSD 1");
-    await addDisk();
+    await addDisk("instead of the old one");
     await reader.do(scan);
 
     await eventually("osd.1 is up", async () => expect((await osd(1))?.up).toBe(1), slowly);
@@ -214,7 +216,7 @@ describe("the page on replacing a disk", () => {
   }, 1_600_000);
 
   test("removes an OSD, and the log gives the evidence before the purge", async () => {
-    await addDisk();
+    await addDisk("beside the others");
     await eventually("osd.3 is up", async () => expect((await osd(3))?.up).toBe(1), slowly);
     const began = Date.now();
 

@@ -16,7 +16,7 @@ export interface FieldChange {
  * The fields in which two versions of an object differ, without the status and without what the
  * API server changes at each write. A list counts as one field unless its items have names.
  *
- * @example changedFields(found, applied) // [{ path: ["spec", "replicas"], before: 1, after: 2 }]
+ * @example changedFields(found, wanted) // [{ path: ["spec", "replicas"], before: 1, after: 2 }]
  */
 export function changedFields(before: KubeObject, after: KubeObject): FieldChange[] {
   return differences(writtenPart(before), writtenPart(after));

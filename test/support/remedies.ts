@@ -32,6 +32,7 @@ export const remedyPlaceholders = {
   NEW: "0.25",
   FLAG: "noin",
   NODE: "node3",
+  mirrored: "images",
   "NAME compact": "mon.a compact",
   "tell NAME": "tell mds.myfs:0",
 };
@@ -107,6 +108,16 @@ const pools: readonly Remedy[] = [
     before: "rbd create --size 1 images/old && rbd trash mv --expires-at 2099-01-01 images/old",
     rest: "images/$(rbd trash ls images | cut -d ' ' -f 1)",
     prints: /100% complete/,
+  },
+  {
+    command: "rbd ls mirrored",
+    before: "rbd create --size 1 images/NAME-older-TIME",
+    prints: /^NAME-older-TIME$/m,
+  },
+  {
+    command: "rbd rm mirrored/NAME-older-TIME",
+    after: "rbd ls images | grep -c older || true",
+    prints: /^0$/m,
   },
   {
     command: "rbd namespace remove",

@@ -214,7 +214,7 @@ describe("the embedded cluster, with kubectl", () => {
       await demo.kubectl(["apply", "-f", "-"], { input: JSON.stringify(definition) });
     const reader = await Reader.create();
     try {
-      for (const commands of commandsOf("docs/monitoring.md", "Install"))
+      for (const commands of commandsOf("docs/monitoring.md", "Install with manifests"))
         await reader.do(`export KUBECONFIG='${demo.kubeconfig}'\n${commands}`);
     } finally {
       await reader.leave();

@@ -23,7 +23,7 @@ beforeAll(async () => {
   ];
   await commitWorkingTree(join(root, "repository"));
   const install = (PACKAGE: string) =>
-    filledIn(commandsOf("docs/install.md", "The package").join(""), { PACKAGE });
+    filledIn(commandsOf("docs/install.md", "Install the npm package").join(""), { PACKAGE });
   // both build the package, with the CPU time that the test cluster leaves
   const patiently = { seconds: 1100 };
   await Promise.all([

@@ -105,7 +105,7 @@ const scopes: Readonly<Record<string, string>> = {
   "rook-ceph-global":
     "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
   "rook-ceph-object-bucket":
-    "Only where it is bound: in the namespaces with [claims or users](../storage/buckets.md#rights) of an object store.",
+    "Only where it is bound: in the namespaces with [claims or users](../storage/buckets.md#permissions-that-the-operator-needs) of an object store.",
   "rook-ceph-operator":
     "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
   "rook-ceph-osd-key-rotation":

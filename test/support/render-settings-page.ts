@@ -54,7 +54,7 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
   ],
   "claim-fields": [
     "`maxObjects,maxSize`",
-    "the keys that [claims](../storage/buckets.md#claims) may have in `additionalConfig`",
+    "the keys that [claims](../storage/buckets.md#create-a-bucket-claim) may have in `additionalConfig`",
   ],
   "fence-dead-nodes": [
     "`false`",

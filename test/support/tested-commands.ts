@@ -15,9 +15,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Get Jackdaw": "test/e2e/csi/quick-start.test.ts",
     "Install the operator": "test/e2e/csi/quick-start.test.ts",
     "Start Ceph": "test/e2e/csi/quick-start.test.ts",
-    "Claim volumes": "test/e2e/csi/quick-start.test.ts",
+    "Create PVCs": "test/e2e/csi/quick-start.test.ts",
     "Write a file": "test/e2e/csi/quick-start.test.ts",
-    "Read it from a second Pod": "test/e2e/csi/quick-start.test.ts",
+    "Read the file from a second Pod": "test/e2e/csi/quick-start.test.ts",
     "Take a snapshot": "test/e2e/csi/quick-start.test.ts",
     "Remove everything": "test/e2e/support/quick-start.ts",
   },
@@ -81,7 +81,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/keys.md": {
     "Replace the keys of daemons": "test/e2e/long/task-pages.test.ts",
-    "A CephClient": "test/e2e/long/task-pages.test.ts",
+    "Replace the key of a CephClient": "test/e2e/long/task-pages.test.ts",
     "The CSI drivers": "test/e2e/database/chapters/update-ceph.ts",
   },
   "docs/sites/fail-over.md": {
@@ -109,11 +109,11 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/storage/nfs.md": {
     "Start a server": "test/e2e/long/task-pages.test.ts",
     "Export a directory": "test/e2e/long/task-pages.test.ts",
-    "Mount it": "test/e2e/csi/volume-kinds.test.ts",
-    "Use it without a mount": "test/e2e/long/task-pages.test.ts",
+    "Mount the export": "test/e2e/csi/volume-kinds.test.ts",
+    "Access the export without a mount": "test/e2e/long/task-pages.test.ts",
     "A server on the host network": "test/e2e/csi/moving-mounts.test.ts",
-    "Claim volumes over NFS": "test/e2e/csi/volume-kinds.test.ts",
-    "Remove it": "test/e2e/long/task-pages.test.ts",
+    "Create PVCs that use NFS": "test/e2e/csi/volume-kinds.test.ts",
+    "Remove the export and the server": "test/e2e/long/task-pages.test.ts",
   },
   "docs/storage/object-storage.md": {
     "Pools with names such as default.rgw.log": "test/e2e/long/s3-clients-alone.test.ts",
@@ -122,13 +122,13 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Delete a store": "test/e2e/long/task-pages.test.ts",
     COSI: "test/e2e/long/with-cosi.test.ts",
     "Claim a bucket through COSI": "test/e2e/long/with-cosi.test.ts",
-    "Delete a bucket of COSI": "test/e2e/long/with-cosi.test.ts",
+    "Delete a COSI bucket": "test/e2e/long/with-cosi.test.ts",
   },
   "docs/storage/buckets.md": {
-    Claims: "test/e2e/long/task-pages.test.ts",
+    "Create a bucket claim": "test/e2e/long/task-pages.test.ts",
     "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
-    "Change a claim": "test/e2e/long/task-pages.test.ts",
-    "Delete a claim": "test/e2e/long/task-pages.test.ts",
+    "Change a bucket claim": "test/e2e/long/task-pages.test.ts",
+    "Delete a bucket claim": "test/e2e/long/task-pages.test.ts",
   },
   "docs/storage/s3-clients.md": {
     "Before you begin": "test/e2e/long/s3-clients-alone.test.ts",
@@ -137,8 +137,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Back up with restic": "test/e2e/long/s3-clients-alone.test.ts",
   },
   "docs/storage/s3-users.md": {
-    Users: "test/e2e/long/task-pages.test.ts",
-    Accounts: "test/e2e/long/task-pages.test.ts",
+    "Create a user": "test/e2e/long/task-pages.test.ts",
+    "Create an account": "test/e2e/long/task-pages.test.ts",
   },
   // without Kubernetes: the test does by itself what the lines of kubectl ask for
   "docs/sites/lost-master-zone.md": {
@@ -175,8 +175,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/install.md": {
     "Install the operator": "test/e2e/manifests.test.ts",
-    "The program": "test/e2e/release.test.ts",
-    "The package": "test/e2e/package.test.ts",
+    "Install the CLI": "test/e2e/release.test.ts",
+    "Install the npm package": "test/e2e/package.test.ts",
   },
   "docs/storage/volumes.md": {
     "Resize a PVC": "test/e2e/database/chapters/replace-disk.ts",
@@ -231,7 +231,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Close the operator's metrics": "test/e2e/long/security-alone.test.ts",
   },
   "docs/monitoring.md": {
-    Install: "test/e2e/embedded.test.ts",
+    "Install with manifests": "test/e2e/embedded.test.ts",
     "Install with the charts": "test/e2e/nodes/monitoring.test.ts",
   },
   "docs/dead-nodes.md": {

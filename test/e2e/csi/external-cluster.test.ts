@@ -65,9 +65,9 @@ test("writes a file into an RBD and a CephFS volume, and reads both from a secon
   await reader.edit("quick-start/claims.yaml", "rook-ceph-block", "rook-ceph-external-kubernetes");
   await reader.edit("quick-start/claims.yaml", "rook-cephfs", "rook-ceph-external-cephfs");
 
-  await reader.follow("docs/quick-start.md", "Claim volumes", { "-f manifests/volumes ": "" });
+  await reader.follow("docs/quick-start.md", "Create PVCs", { "-f manifests/volumes ": "" });
   await reader.follow("docs/quick-start.md", "Write a file");
-  const read = await reader.follow("docs/quick-start.md", "Read it from a second Pod");
+  const read = await reader.follow("docs/quick-start.md", "Read the file from a second Pod");
 
   expect(read).toContain("/block/file:hello from Ceph\n/shared/file:hello from Ceph\n");
   const mounts = await reader.do("kubectl exec reader -- cat /proc/mounts");

@@ -119,7 +119,7 @@ describe("an NFS server", () => {
     await whenReady(namespace, "cephnfs", "my-nfs");
     await kubectl(["uncordon", "node1"]);
     await reader.follow(page, "Export a directory", placeholders);
-    await reader.follow(page, "Mount it", placeholders);
+    await reader.follow(page, "Mount the export", placeholders);
     await secondKernelNode.run(`mount -t nfs ${await address()}:/share /mnt`);
     const share = "$(findmnt --types nfs4 --noheadings --first-only --output TARGET)";
     const writer = kernelNode.run(`python3 - "${share}/log"`, {

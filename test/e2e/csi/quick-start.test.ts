@@ -57,7 +57,7 @@ describe.each(ways)("the quick start $way", ({ nodes, source, size, cluster }) =
   });
 
   test("writes a file through RBD and CephFS, and reads it from a second Pod", async () => {
-    for (const section of ["Claim volumes", "Write a file", "Read it from a second Pod"])
+    for (const section of ["Create PVCs", "Write a file", "Read the file from a second Pod"])
       await follow(section);
 
     const mounts = await execInPod("default", "reader", ["cat", "/proc/mounts"]);

@@ -143,7 +143,7 @@ test("a Pod mounts an export that was created by hand", async () => {
 
   await reader.follow("docs/storage/nfs.md", "Export a directory", placeholders);
 
-  expect(await reader.follow("docs/storage/nfs.md", "Mount it", placeholders)).toContain(
+  expect(await reader.follow("docs/storage/nfs.md", "Mount the export", placeholders)).toContain(
     "hello from Ceph",
   );
 });
@@ -154,7 +154,7 @@ describe("the driver for NFS", () => {
 
   test("gives a volume that two kernels mount", async () => {
     await reader.edit("optional-classes/nfs.yaml", "fsName: myfs", "fsName: ceph-filesystem");
-    await reader.follow("docs/storage/nfs.md", "Claim volumes over NFS");
+    await reader.follow("docs/storage/nfs.md", "Create PVCs that use NFS");
     await claim("exported", "rook-nfs", "ReadWriteMany");
     await Promise.all([
       mount("sender", "exported", kernelNode),

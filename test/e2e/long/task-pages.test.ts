@@ -132,7 +132,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       await whenReady(namespace, "cephclient", "glance");
       const before = await keys();
 
-      await follow("docs/keys.md", ["Replace the keys of daemons", "A CephClient"]);
+      await follow("docs/keys.md", [
+        "Replace the keys of daemons",
+        "Replace the key of a CephClient",
+      ]);
 
       // the kubelet takes its time with the admin's new key
       await reader.do(`kubectl -n ${namespace} delete pod -l app=rook-ceph-tools`);
@@ -182,11 +185,11 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       await follow("docs/storage/nfs.md", ["Start a server", "Export a directory"]);
 
       // the nodes' kernel has no NFS, and Ceph's image has libnfs
-      const [client = ""] = commandsOf("docs/storage/nfs.md", "Use it without a mount");
+      const [client = ""] = commandsOf("docs/storage/nfs.md", "Access the export without a mount");
       expect(await toolbox(["sh", "-ec", client], { seconds: 120 })).toBe(
         "copied 16 bytes\nhello from Ceph\n",
       );
-      await follow("docs/storage/nfs.md", ["Remove it"]);
+      await follow("docs/storage/nfs.md", ["Remove the export and the server"]);
     },
     timeout,
   );
@@ -196,13 +199,13 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
     async () => {
       await follow("docs/storage/object-storage.md", ["Create a store", "Connect an application"]);
       await follow("docs/storage/buckets.md", [
-        "Claims",
+        "Create a bucket claim",
         "Use the bucket from a Pod",
-        "Change a claim",
+        "Change a bucket claim",
       ]);
-      await follow("docs/storage/s3-users.md", ["Users", "Accounts"]);
+      await follow("docs/storage/s3-users.md", ["Create a user", "Create an account"]);
 
-      const [, remove = ""] = commandsOf("docs/storage/buckets.md", "Delete a claim");
+      const [, remove = ""] = commandsOf("docs/storage/buckets.md", "Delete a bucket claim");
       expect(await reader.do(remove)).toContain('"photos" deleted');
       await follow("docs/storage/object-storage.md", ["Delete a store"]);
     },

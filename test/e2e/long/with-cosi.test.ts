@@ -90,7 +90,7 @@ describe("with COSI's controller, its sidecar and Ceph's driver", () => {
   });
 
   test("their deletion removes the keys and the bucket", async () => {
-    await reader.follow(page, "Delete a bucket of COSI");
+    await reader.follow(page, "Delete a COSI bucket");
 
     await eventually("the bucket is gone", async () => expect(await buckets()).toEqual([]));
     expect(await request(info)).toMatch(/InvalidAccessKeyId.*403$/);

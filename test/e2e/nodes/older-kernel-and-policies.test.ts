@@ -105,7 +105,7 @@ describe("the quick start", () => {
   });
 
   test("writes a file through the kernel's RBD and CephFS, and reads it from a second Pod", async () => {
-    for (const section of ["Claim volumes", "Write a file", "Read it from a second Pod"])
+    for (const section of ["Create PVCs", "Write a file", "Read the file from a second Pod"])
       await follow(section);
 
     const mounts = await execInPod("default", "reader", ["cat", "/proc/mounts"]);

@@ -292,7 +292,7 @@ describe("an update of OSDs", () => {
 
     expect(batches).toEqual([["osd-0"], ["osd-2"]]);
     expect(await messageOf(world)).toBe(
-      "Updating OSDs: osd.1 waits: it is not reconciled and stays at 20.2.1; remove its label ceph.rook.io/do-not-reconcile, or end its maintenance; osd.1 is not reconciled (label ceph.rook.io/do-not-reconcile)",
+      "Updating OSDs: osd.1 waits: it is not reconciled and stays at 20.2.1; remove its label ceph.rook.io/do-not-reconcile, or end its maintenance. Also, osd.1 is not reconciled (label ceph.rook.io/do-not-reconcile)",
     );
     expect(world.ceph.state()?.requireOsdRelease).toBe("tentacle");
   });

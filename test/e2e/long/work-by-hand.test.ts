@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment, KubeObject, Pod, Secret } from "../../../src/kube/index.ts";
 import {
+  type CephStatus,
   ceph,
   clusterFindings,
   clusterName,
@@ -147,6 +148,7 @@ test("an OSD that a user has put to sleep keeps its Pod while an offline tool ru
   expect(await clusterFindings()).toMatch(/put to sleep.*rollout undo deployment rook-ceph-osd-1/);
   await reader.do(blocks.slice(wakes).join(""));
   await untilClusterIsReady();
+  await reader.follow("docs/operate/work-by-hand.md", "Verify that the OSD is back");
   expect(await downOsds()).toEqual([]);
 }, 800_000);
 
@@ -172,6 +174,10 @@ describe("the page on replacing a disk", () => {
   beforeAll(async () => {
     const [deployment] = await listObjects<Deployment>(namespace, "deployments", "ceph-osd-id=1");
     node = deployment?.metadata.labels?.["failure-domain"] ?? "";
+    // the keys of Ceph 18 are a fault in Ceph 20, and `status` would wait for their rotation
+    const { health } = await ceph<CephStatus>("status");
+    for (const code of Object.keys(health.checks).filter((each) => each.startsWith("AUTH_")))
+      await toolbox(["ceph", "health", "mute", code, "--sticky"]);
   });
 
   const blocksOf = (section: string) =>

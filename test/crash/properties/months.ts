@@ -205,6 +205,9 @@ function natureOf({ type }: Deed): Nature {
   return isFault ? "fault" : "other";
 }
 
+/** Changes of shape take turns, and each may wait for a fault that lasts for weeks. */
+const longestErrandsInWeeks = 20;
+
 /** All that decides the course of a run. */
 export interface Run {
   readonly site: Site;
@@ -241,7 +244,8 @@ export async function livesThrough(run: Run): Promise<number> {
       await life.live(deed.thenMs);
     }
     for (let week = 0; life.errandCount > 0; week += 1) {
-      if (week === 8) throw new Error(`an errand does not end: ${lacksOf(life).join(", ")}`);
+      if (week === longestErrandsInWeeks)
+        throw new Error(`an errand does not end: ${lacksOf(life).join(", ")}`);
       await life.live(7 * day);
       deleteDeadClaims(life);
     }
@@ -292,7 +296,8 @@ const deedAmong = (types: readonly Deed["type"][]): fc.Arbitrary<Deed> =>
   fc.record({
     type: fc.constantFrom(...types),
     which: fc.nat(29),
-    forMs: fc.constantFrom(2 * minute, 8 * minute, 15 * minute, 90 * minute, 3 * day),
+    // a fault of three weeks outlasts most of the deeds that follow it
+    forMs: fc.constantFrom(2 * minute, 8 * minute, 15 * minute, 90 * minute, 3 * day, 21 * day),
     thenMs: fc.constantFrom(10 * second, 2 * minute, 20 * minute, 3 * hour, 7 * day, 30 * day),
   });
 

@@ -8,6 +8,8 @@ interface Scene {
   /** What rbd prints in the second site, by its arguments. A call with null fails. */
   readonly rbd?: Readonly<Record<string, string | null>>;
   readonly variables?: Readonly<Record<string, string>>;
+  /** Whether the context of the first site leads to the second site too. */
+  readonly isOneCluster?: boolean;
 }
 
 const primary = "\tmirroring primary: true";
@@ -27,15 +29,17 @@ const takenOver = {
 };
 
 /** Runs the script. `changes` are its calls of kubectl that the scene has no answer for. */
-function run(args: readonly string[], { rbd = {}, variables = {} }: Scene = {}) {
+function run(args: readonly string[], { rbd = {}, variables = {}, isOneCluster }: Scene = {}) {
+  const context = isOneCluster ? "" : "--context site-b ";
   const answers = Object.entries<string | null>({ ...takenOver, ...rbd }).map(
     ([call, text]) =>
-      `'--context site-b '*' -- rbd ${call}') ${text === null ? "return 1" : `echo '${text}'`} ;;`,
+      `'${context}'*' -- rbd ${call}') ${text === null ? "return 1" : `echo '${text}'`} ;;`,
   );
   const kubectl = `sleep() { exit 9; }
     kubectl() {
       case $* in
         ${answers.join("\n")}
+        *'get cephblockpool'*) echo other-token token ;;
         *'get pvc -o'*) echo data ;;
         *'get pvc data'*) echo volume ;;
         *go-template*) echo disk ;;
@@ -78,6 +82,13 @@ describe("remove-peer", () => {
       ),
     });
   });
+
+  test.each(["--all", "--help", "rook-ceph-mon", "other"])(
+    "deletes only a Secret that a pool lists as its peer: %s",
+    (secret) => {
+      expect(run(["remove-peer", secret])).toEqual(refusal(`lists the Secret ${secret}`));
+    },
+  );
 
   test("refuses a copy in the default namespace", () => {
     expect(removePeer({ "info mirrored/disk": copy })).toEqual(
@@ -137,6 +148,14 @@ test("move-back demotes no image for a PVC that has another volume in the first 
 test("one context for both sites is refused", () => {
   expect(run(["replace-old-images"], { variables: { FIRST_SITE: "site-b" } })).toEqual(
     refusal("FIRST_SITE and SECOND_SITE are both site-b"),
+  );
+});
+
+test("replace-old-images keeps an image to which both contexts lead", () => {
+  const rbd = { "info mirrored/disk": `\tid: 10a7\n\tmirroring global id: 5e\n${primary}` };
+
+  expect(run(["replace-old-images"], { rbd, isOneCluster: true })).toEqual(
+    refusal("site-a and site-b lead to the same Ceph cluster"),
   );
 });
 

@@ -158,12 +158,19 @@ take_over_image() {
   echo "$image: OK"
 }
 
+# Reads the output of `rbd info`. An image and its copy share the global ID, but not this ID.
+image_id_in() { echo "$1" | awk '$1 == "id:" { print $2 }'; }
+
 # To Ceph, a saved image is a new image with another global ID, so its predecessor is only renamed.
 replace_old_image() {
-  local volume old global_id
+  local volume old new global_id
   is_taken_over || return
   volume=$(volume_in "$FIRST_SITE") && wait_for_detach "$FIRST_SITE" "$volume" || return
-  old=$(rbd_a info "$image") && global_id=$(rbd_b info "$image" | grep 'mirroring global id') || return
+  old=$(rbd_a info "$image") && new=$(rbd_b info "$image") || return
+  # Two contexts can lead to one cluster. The resync would then discard the current data.
+  [ "$(image_id_in "$old")" != "$(image_id_in "$new")" ] ||
+    refuse "$FIRST_SITE and $SECOND_SITE lead to the same Ceph cluster; correct your kubeconfig" || return
+  global_id=$(echo "$new" | grep 'mirroring global id') || return
   if echo "$old" | grep "$global_id" >/dev/null; then
     [ "$(is_primary rbd_a)" = false ] || rbd_a mirror image demote "$image" || return
     rbd_a mirror image resync "$image"
@@ -212,8 +219,16 @@ has_no_copies() {
   done <<<"$(echo "$table" | tail -n +2)"
 }
 
+# Other Secrets of the namespace can have the only copy of a key or a passphrase.
+is_peer_secret() {
+  local names='{.items[*].spec.mirroring.peers.secretNames[*]}'
+  in_ceph_namespace "$SECOND_SITE" get cephblockpool -o jsonpath="$names" | tr ' ' '\n' | grep -Fx -- "$1" >/dev/null ||
+    refuse "FAILED: no CephBlockPool in $SECOND_SITE lists the Secret $1 in spec.mirroring.peers.secretNames"
+}
+
 remove_peer() {
   local peer
+  is_peer_secret "$1" || return
   has_no_copies || return
   peer=$(rbd_b mirror pool info "$MIRRORED_POOL" | awk '/^UUID:/ { print $2 }')
   [ -n "$peer" ] || refuse "FAILED: found no peer of $MIRRORED_POOL" || return

@@ -261,6 +261,7 @@ const withoutKubernetes = (pvcs: string) => `
       *site-a*'mirror image status'*) printf '  state: up+replaying\\nlocal_snapshot_timestamp":1\\n' ;;
       *site-a*' -- rbd '*) rbd --cluster b "\${@:9}" ;;
       *' -- rbd '*) rbd "\${@:9}" ;;
+      *'get cephblockpool'*) echo other-cluster ;;
       *'get pvc -o'*) echo ${pvcs} ;;
       *'get pvc'*) echo "$7" ;;
       *go-template*) echo "$5" ;;

@@ -34,6 +34,18 @@ export const mutants = inFile("manifests/rescue/fail-over.sh", "test/fail-over-s
   ],
   ["fail-over-moves-back-unchecked", "move-back demotes no image", "can_move || return", ""],
   [
+    "fail-over-deletes-any-secret",
+    "deletes only a Secret that a pool lists",
+    'is_peer_secret "$1" || return',
+    "",
+  ],
+  [
+    "fail-over-within-one-cluster",
+    "keeps an image to which both contexts lead",
+    '[ "$(image_id_in "$old")" != "$(image_id_in "$new")" ]',
+    "true",
+  ],
+  [
     "fail-over-within-one-site",
     "one context for both sites",
     '[ "$FIRST_SITE" != "$SECOND_SITE" ]',

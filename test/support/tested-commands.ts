@@ -103,7 +103,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Exchange the tokens": "test/e2e/long/task-pages.test.ts",
     "Mirror an image": "test/e2e/long/task-pages.test.ts",
     "Fail over": "test/e2e/long/task-pages.test.ts",
-    "Remove it": "test/e2e/long/task-pages.test.ts",
+    "Remove the example": "test/e2e/long/task-pages.test.ts",
     Status: "test/e2e/long/task-pages.test.ts",
   },
   "docs/storage/nfs.md": {
@@ -142,15 +142,15 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   // without Kubernetes: the test does by itself what the lines of kubectl ask for
   "docs/sites/lost-master-zone.md": {
-    "1. See what the zone has": "test/e2e/long/master-zone-alone.test.ts",
+    "1. List the buckets and users of the zone": "test/e2e/long/master-zone-alone.test.ts",
     "2. Mark the zone as the master": "test/e2e/long/master-zone-alone.test.ts",
     "3. Commit, and restart the RGWs": "test/e2e/long/master-zone-alone.test.ts",
-    "1. Wait until it knows the new master": "test/e2e/long/master-zone-alone.test.ts",
+    "1. Wait until the old master knows the new master": "test/e2e/long/master-zone-alone.test.ts",
     "2. Copy the users and buckets": "test/e2e/long/master-zone-alone.test.ts",
     "3. Wait for the copy": "test/e2e/long/master-zone-alone.test.ts",
     "4. Copy the objects of new buckets": "test/e2e/long/master-zone-alone.test.ts",
     "5. Save the buckets that were not copied": "test/e2e/long/master-zone-alone.test.ts",
-    "If the old master is lost for good": "test/e2e/long/master-zone-alone.test.ts",
+    "If the old master is permanently lost": "test/e2e/long/master-zone-alone.test.ts",
     "Move the master back": "test/e2e/long/master-zone-alone.test.ts",
     "Cancel a promotion": "test/e2e/long/master-zone-alone.test.ts",
   },
@@ -164,7 +164,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "The host network": "test/e2e/long/host-network.test.ts",
   },
   "docs/sites/stretch-clusters.md": {
-    "Create one": "test/e2e/long/stretch.test.ts",
+    "Create a stretch cluster": "test/e2e/long/stretch.test.ts",
   },
   "docs/recover/restored-etcd.md": {
     "After a restore of etcd": "test/e2e/database/chapters/restore-etcd.ts",
@@ -185,7 +185,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/start/with-rook.md": {
     "Use it with Rook": "test/e2e/long/commands-under-rook.test.ts",
-    Rights: "test/e2e/long/commands-under-rook.test.ts",
+    "Permissions for the CLI": "test/e2e/long/commands-under-rook.test.ts",
     "Back up": "test/e2e/long/commands-under-rook.test.ts",
   },
   "docs/controllers/crash-tests.md": {
@@ -205,28 +205,28 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   },
   "docs/sites/external-clusters.md": {
     "Connect to Proxmox or cephadm": "test/e2e/csi/external-cluster.test.ts",
-    Connect: "test/e2e/long/external.test.ts",
-    Disconnect: "test/e2e/csi/external-cluster.test.ts",
+    "Connect to another CephCluster": "test/e2e/long/external.test.ts",
+    "Disconnect from the provider": "test/e2e/csi/external-cluster.test.ts",
   },
   "docs/troubleshoot/mons.md": {
     "All nodes have new addresses": "test/e2e/long/node-addresses.test.ts",
   },
   "docs/moving-from-rook.md": {
     "Before you start": "test/e2e/long/documented-commands.test.ts",
-    Move: "test/e2e/long/documented-commands.test.ts",
+    "Move an installation from manifests": "test/e2e/long/documented-commands.test.ts",
     "Move Helm releases": "test/e2e/charts.test.ts", // from a release of Rook's: test/e2e/long/chart-from-rook.test.ts
     "Pin the images": "test/e2e/support/flux-move.ts",
-    "Go back": "test/e2e/long/documented-commands.test.ts",
+    "Return to Rook": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/start/moving-with-flux.md": {
     "1. Pin the images, and turn off the wait": "test/e2e/support/flux-move.ts",
     "2. Stop the operator": "test/e2e/support/flux-move.ts",
     "3. Change the charts": "test/e2e/support/flux-move.ts",
     "4. Start the operator": "test/e2e/support/flux-move.ts",
-    "Go back": "test/e2e/long/under-flux-from-rook.test.ts",
+    "Return to Rook": "test/e2e/long/under-flux-from-rook.test.ts",
   },
   "docs/security.md": {
-    "Give a tenant buckets": "test/e2e/long/security-alone.test.ts",
+    "Let a tenant create buckets": "test/e2e/long/security-alone.test.ts",
     "Limit who reaches the ports": "test/e2e/long/security-alone.test.ts",
     "Close the operator's metrics": "test/e2e/long/security-alone.test.ts",
   },

@@ -39,7 +39,7 @@ export const commonReasons = {
     meaning:
       "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on LVM volumes inside volume claims, or with a KMS other than Vault; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
     helps:
-      "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#go-back))",
+      "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../moving-from-rook.md#return-to-rook))",
   },
   CephUnreachable: {
     meaning:

@@ -92,7 +92,7 @@ test("disconnects, and leaves no volume in the provider", async () => {
     { seconds: 180, everyMs: 2000 },
   );
 
-  await reader.follow(page, "Disconnect", {
+  await reader.follow(page, "Disconnect from the provider", {
     "--context consumer ": "",
     "-images": "-kubernetes",
     "-myfs": "-cephfs",

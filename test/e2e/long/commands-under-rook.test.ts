@@ -63,7 +63,7 @@ describe("the single program under Rook's operator", () => {
       "reader.yaml",
       /^```yaml\n([\s\S]*?)^```$/m.exec(await readFile(join(top, page), "utf8"))?.[1] ?? "",
     );
-    await reader.follow(page, "Rights", { USER: user });
+    await reader.follow(page, "Permissions for the CLI", { USER: user });
     await reader.do(`kubectl -n default create serviceaccount reader
       kubectl config view --flatten --minify >user.kubeconfig
       token=$(kubectl -n default create token reader)

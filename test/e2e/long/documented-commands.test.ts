@@ -229,8 +229,10 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
         "The operator would change nothing.",
       ),
     );
-    expect(await reader.follow(page, "Move", image)).toMatch(/successfully rolled out/);
-    await reader.follow(page, "Go back", { "-f ": "-f manifests/" });
+    expect(await reader.follow(page, "Move an installation from manifests", image)).toMatch(
+      /successfully rolled out/,
+    );
+    await reader.follow(page, "Return to Rook", { "-f ": "-f manifests/" });
     await operator.available();
     await waitForReady();
   });

@@ -124,7 +124,7 @@ test("without its master, a zone serves the objects that it has, and takes new o
 
   expect(await s3("east", "GET", "/films/note")).toBe("films");
   await expect(s3("east", "GET", "/films/late")).rejects.toThrow("NoSuchKey");
-  expect(JSON.parse(await follow("1. See what the zone has"))).toEqual(["films"]);
+  expect(JSON.parse(await follow("1. List the buckets and users of the zone"))).toEqual(["films"]);
 });
 
 test("the operator does not commit a promotion that has only begun, and the user can cancel it", async () => {
@@ -150,7 +150,8 @@ test("the promoted zone creates buckets", async () => {
 });
 
 test("the old master returns as a follower, and hands over its objects but not its buckets", async () => {
-  const askWest = async () => (await follow("1. Wait until it knows the new master")).trim();
+  const askWest = async () =>
+    (await follow("1. Wait until the old master knows the new master")).trim();
   await zones.untilReady(objectsOf("west").zone);
   expect(await askWest()).toBe("west");
 
@@ -180,7 +181,7 @@ test("a rebuilt cluster joins the promoted zone, and gets its objects", async ()
     ceph="ceph --cluster ${places.west.cluster}"
     for pool in $($ceph osd pool ls); do $ceph osd pool rm $pool $pool --yes-i-really-really-mean-it; done`);
 
-  await follow("If the old master is lost for good");
+  await follow("If the old master is permanently lost");
   await setUp("west", "east");
 
   await untilCopied("west", "films", "promoted");

@@ -17,7 +17,7 @@ const follow = ({ shell }: HelmBench, section: string): Promise<string> =>
 async function tryTenant(bench: HelmBench): Promise<void> {
   const asTenant = "kubectl -n team-a --as=someone --as-group=team-a";
 
-  expect(await follow(bench, "Give a tenant buckets")).toMatch(/\nyes\n$/);
+  expect(await follow(bench, "Let a tenant create buckets")).toMatch(/\nyes\n$/);
   expect(await bench.shell(`! ${asTenant} auth can-i create cephbuckettopics`)).toBe("no\n");
 }
 

@@ -36,7 +36,10 @@ describe("a stretch cluster of five nodes", () => {
     await testCluster.up(5);
     const devices: Record<string, string[]> = {};
     const reader = await Reader.create();
-    const [label = "", create = ""] = commandsOf("docs/sites/stretch-clusters.md", "Create one");
+    const [label = "", create = ""] = commandsOf(
+      "docs/sites/stretch-clusters.md",
+      "Create a stretch cluster",
+    );
     await kubectl(["label", "node", "--all", `${zoneLabel}-`]);
     await reader.do(label);
     for (const n of [1, 2, 3, 4]) devices[`node${n}`] = [await testCluster.addDisk(n)];

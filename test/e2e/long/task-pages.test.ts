@@ -172,7 +172,7 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       await eventually("the second site follows again", follows, { seconds: 180, everyMs: 5000 });
 
       await follow(page, ["Status"], sites(namespace, second));
-      await follow(page, ["Remove it"], sites(second, namespace));
+      await follow(page, ["Remove the example"], sites(second, namespace));
     },
     timeout,
   );

@@ -150,7 +150,7 @@ describe("a cluster that Flux has installed with Rook's charts", () => {
     await reader.do(checkOf("change", await versionOfRooks(operatorRelease)));
     const commit = await flux.revert(commits.stop);
     await reader.do(checkOf("start"));
-    await reader.follow("docs/start/moving-with-flux.md", "Go back");
+    await reader.follow("docs/start/moving-with-flux.md", "Return to Rook");
 
     await whenTakenOver(pods);
     await flux.whenApplied(clusterRelease, commit);

@@ -82,11 +82,13 @@ export async function moveFromRook(reader: Reader): Promise<void> {
   expect(await reader.do("jackdaw plan >&2 || echo $?")).toBe("2\n");
 
   const move = await observe(reader, "move from Rook", () =>
-    restartingAllDaemons(() => reader.follow(page, "Move", ownImage)),
+    restartingAllDaemons(() =>
+      reader.follow(page, "Move an installation from manifests", ownImage),
+    ),
   );
   await expectNothingLost();
   const wayBack = await observe(reader, "back to Rook", () =>
-    restartingAllDaemons(() => reader.follow(page, "Go back")),
+    restartingAllDaemons(() => reader.follow(page, "Return to Rook")),
   );
   await expectNothingLost();
 

@@ -6,7 +6,7 @@ SHELL := /bin/bash
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
-sources = $(shell find src -type f ! -name '*.test.ts' 2>/dev/null) $(wildcard manifests/*.yaml charts/*/files/value-*.json)
+sources = $(shell find src -type f ! -name '*.test.ts' ! -name '*_test.py' ! -name '*.pyc' 2>/dev/null) $(wildcard manifests/*.yaml charts/*/files/value-*.json)
 # tests discard their worlds, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
 test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
 # a plan allocates 50 MB
@@ -58,13 +58,15 @@ test-all: install ## runs lint, types, unused code, spelling, and all unit and c
 changed_files = $(shell git diff --name-only --diff-filter=d $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
 # these read their files instead of importing them, so jest cannot tell when they are affected
 page_tests = test/repository.test.ts test/inline-commands.test.ts test/page-manifests.test.ts
+python_tests = $(shell grep -rl --include='*.test.ts' has-python.ts src)
 
 .PHONY: test-changed
 test-changed: install ## runs lint, types, spelling, the tests of the pages, and the unit tests that import an uncommitted change; SINCE=main includes a branch's commits
 	@git rev-parse --quiet --verify '$(or $(SINCE),HEAD)^{commit}' >/dev/null || { echo "make test-changed: SINCE is '$(SINCE)'; give a commit or a branch" >&2; exit 1; }
 	npm run --silent lint
 	npm run --silent spelling
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/%,$(changed_files))
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/%,$(changed_files)) \
+	  $(if $(filter %.py,$(changed_files)),$(python_tests))
 
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
@@ -129,7 +131,7 @@ test-rest: install ## runs what `make test` leaves out of `make test-all`
 .PHONY: test-python
 test-python: install ## runs the tests of the Pods' Python with the first python3 in PATH
 	@python3 --version
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --runTestsByPath $$(grep -rl --include='*.test.ts' has-python.ts src)
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --runTestsByPath $(python_tests)
 
 .PHONY: crash
 crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates by the commit's day), EVERY=1 every fault at each answer and each change

@@ -37,7 +37,6 @@ const exempt: readonly string[] = [
   "test/cluster/operator-image",
   "test/e2e/support/ask-ceph.py",
   "test/e2e/support/client-load.py",
-  "test/support/prepare-on-tree.py",
 ];
 
 const files = execFileSync(

@@ -9,7 +9,10 @@ import { commandFor, type PythonModule, pythonProgram } from "./python-program.t
 const ownModules = { ...recoverModules, ...probeModules };
 const folder = new URL("./", import.meta.url);
 const files = readdirSync(folder).filter(
-  (file) => file.endsWith(".py") && !["__init__.py", "loader.py", "starter.py"].includes(file),
+  (file) =>
+    file.endsWith(".py") &&
+    !file.endsWith("_test.py") &&
+    !["__init__.py", "loader.py", "starter.py"].includes(file),
 );
 const modules = files.map((file) => file.slice(0, -".py".length) as PythonModule);
 const python = (program: string, env = {}) =>

@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
@@ -8,67 +7,12 @@ import {
   type RecordedDevice,
 } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
-import { pythonScene } from "../../../../test/support/python-scene.ts";
+import { runPython } from "../../../../test/support/run-python.ts";
 import { readAnswerLine } from "../../../daemons/diagnosis/script-answer.ts";
 import { type CleanupFindings, failureCodes, keptWords, sayCleaned } from "./explain.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
 const dataDir = "/var/lib/rook";
-
-/**
- * The devices come from a recorded tree; each contains an OSD of the cluster. FAILS says which of
- * them fail, and how.
- */
-const onTree = `
-DEV, SYS, UDEV, ANSWER, DATA = [os.environ["ROOT"] + path for path in ("/dev", "/sys", "/udev", "/answer", "/data-dir")]
-FAILS = json.loads(os.environ["FAILS"])
-mon_key = os.environ["KEY"]
-opened, labelled, written = set(), set(), []
-def number_of(path):
-    return read(path) or None
-def fails(device, how):
-    return FAILS.get(os.path.basename(device)) == how
-def label(path):
-    opened.add(os.path.basename(path))
-    if fails(path, "silent"):
-        raise Refused("silent", "30")
-    if fails(path, "ioError"):
-        raise OSError("Input/output error")
-    if fails(path, "noLabel") or fails(path, "noLabelLater") and path in labelled:
-        raise Unreadable("bad crc")
-    labelled.add(path)
-    if fails(path, "foreign"):
-        return {"ceph_fsid": "another", "osd_uuid": path}
-    return {"ceph_fsid": WANTED["fsid"], "osd_uuid": path}
-def is_physical_volume(device):
-    return False
-def partition_names(disk):
-    opened.add(disk.name)
-    return {}
-def hold(device):
-    if fails(device.path, "inUse"):
-        raise Refused("inUse")
-    if fails(device.path, "unopenable"):
-        raise Refused("unopenable", "No such device or address")
-    return os.open(os.devnull, os.O_RDONLY)
-def wipe(device):
-    if fails(device.path, "hangs"):
-        raise Refused("silent", "30")
-    if fails(device.path, "unwritable"):
-        raise OSError(5, "Input/output error")
-    written.append(device.name)
-really_run = run
-def run(*command):
-    if command[0] == "grep":
-        return really_run(*command)
-    return subprocess.CompletedProcess(command, 1, "", "device-mapper: remove failed:  Device or resource busy")
-`;
-const run = `
-try:
-    main()
-finally:
-    print("DID", json.dumps([sorted(opened), sorted(written)]))
-`;
 
 interface Scene {
   readonly devices?: readonly RecordedDevice[];
@@ -94,20 +38,16 @@ function clean(
       dataSource: "zero",
       iteration: 1,
     };
-    const env = {
-      ...process.env,
+    const variables = {
       ROOT: tree.root,
       WANTED: JSON.stringify(wanted),
       FAILS: JSON.stringify(fails),
       KEY: key,
     };
-    const program = pythonScene("clean_host", { standIns: onTree, run });
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], {
-      env,
-      encoding: "utf8",
-    });
-    expect(stderr).toBe("");
-    const [opened, wiped] = JSON.parse(/DID (.*)/.exec(stdout)?.[1] ?? "") as [string[], string[]];
+    const { opened, wiped } = runPython("drivers.clean_on_tree", { variables }) as Record<
+      "opened" | "wiped",
+      string[]
+    >;
     return {
       answer: readFileSync(join(tree.root, "answer"), "utf8").replaceAll(tree.root, ""),
       opened,

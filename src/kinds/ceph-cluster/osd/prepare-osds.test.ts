@@ -5,8 +5,7 @@ import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { deviceTree, type RecordedDevice } from "../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../test/support/has-python.ts";
-import onTree from "../../../../test/support/prepare-on-tree.py";
-import { pythonScene } from "../../../../test/support/python-scene.ts";
+import { runPython } from "../../../../test/support/run-python.ts";
 import { regexAutomaton } from "../../../api/shared/regex-automaton.ts";
 import { parseFindings } from "./devices/findings.ts";
 
@@ -22,16 +21,10 @@ const everything = {
   deviceClass: "",
 };
 
-const programOnTree = (changes: string) =>
-  pythonScene("prepare_osds", {
-    standIns: onTree + changes,
-    run: 'main()\nprint("OPENED " + json.dumps(sorted(set(opened))))',
-  });
-
 type On = Readonly<Record<string, unknown>>;
 
 /** Runs the script on recorded devices; returns its answer and the devices that it opened. */
-function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, changes = "") {
+function look(devices: readonly RecordedDevice[], asked: On, on: On = {}) {
   const tree = deviceTree(devices);
   const { deviceFilter } = asked;
   const wanted =
@@ -39,23 +32,17 @@ function look(devices: readonly RecordedDevice[], asked: On, on: On = {}, change
       ? { ...asked, automaton: regexAutomaton(deviceFilter) }
       : asked;
   try {
-    const env = {
-      ...process.env,
+    const variables = {
       ROOT: tree.root,
       ON: JSON.stringify(on),
       WANTED: JSON.stringify({ ...everything, ...wanted }),
     };
-    // without site packages (-S), which the script does not use, Python starts in half the time
-    const { stdout, stderr } = spawnSync("python3", ["-S", "-c", programOnTree(changes)], {
-      env,
-      encoding: "utf8",
-    });
-    expect(stderr).toBe("");
+    const opened = runPython("drivers.prepare_on_tree", { variables }) as string[];
     const answer = readFileSync(join(tree.root, "answer"), "utf8");
     return {
       answer,
       findings: parseFindings(answer.replaceAll(tree.root, "")),
-      opened: JSON.parse(/OPENED (.*)/.exec(stdout)?.[1] ?? "") as string[],
+      opened,
     };
   } finally {
     tree.remove();
@@ -186,28 +173,10 @@ describe("the script that prepares OSDs, on recorded devices", () => {
   });
 
   withPython("makes one OSD of a disk that has two names without a multipath device", () => {
-    // the content of a disk changes under both names at once
-    const same = `
-before = make
-def make(*arguments):
-    osd = before(*arguments)
-    for name in ("sdb", "sdc"):
-        ON[name] = {"label": {"ceph_fsid": WANTED["fsid"], "whoami": str(osd[0]), "osd_uuid": osd[1]}}
-    return osd
-`;
-    const tree = deviceTree([{ name: "sdb" }, { name: "sdc" }]);
-    const env = {
-      ...process.env,
-      ROOT: tree.root,
-      ON: "{}",
-      WANTED: JSON.stringify({ ...everything, useAllDevices: true }),
-    };
-    spawnSync("python3", ["-S", "-c", programOnTree(same)], { env });
-    expect(parseFindings(readFileSync(join(tree.root, "answer"), "utf8"))).toMatchObject({
-      osds: [{ id: 0 }],
-      refused: [],
-    });
-    tree.remove();
+    const disks = [{ name: "sdb" }, { name: "sdc" }];
+    const { findings } = look(disks, { useAllDevices: true }, { namesOfOneDisk: ["sdb", "sdc"] });
+
+    expect(findings).toMatchObject({ osds: [{ id: 0 }], refused: [] });
   });
 
   withPython(
@@ -280,20 +249,16 @@ def make(*arguments):
     () => {
       const volume = { name: "dm-0", over: ["sdc"], dm: { name: "vg-data", uuid: "LVM-1" } };
       const disks = [{ name: "sdb" }, { name: "sdb1", partOf: "sdb" }, { name: "sdc" }, volume];
-      const changes = `
-def label(path):
-    if os.path.basename(path) in ("sdb1", "dm-0"):
-        raise Unreadable("bad crc")
-`;
+      const on = { sdb1: { unreadable: "bad crc" }, "dm-0": { unreadable: "bad crc" } };
       const unreadable = (device: string, words: string) => ({
         device,
         refusal: { code: "labelUnreadable", words },
       });
 
       expect(
-        look(disks, { devices: [{ name: "sdb" }, { name: "sdc" }] }, {}, changes).findings?.refused,
+        look(disks, { devices: [{ name: "sdb" }, { name: "sdc" }] }, on).findings?.refused,
       ).toEqual([unreadable("/dev/sdb", "sdb1: bad crc"), unreadable("/dev/sdc", "dm-0: bad crc")]);
-      expect(look(disks, { deviceFilter: "^sdb" }, {}, changes).findings?.refused).toEqual([
+      expect(look(disks, { deviceFilter: "^sdb" }, on).findings?.refused).toEqual([
         unreadable("/dev/sdb", "sdb1: bad crc"),
         unreadable("/dev/sdb1", "bad crc"),
       ]);
@@ -557,34 +522,9 @@ withLoops("the script that prepares OSDs, on a real loop device with partitions"
     const copy = ["conv=notrunc", "bs=1M", "seek=1024", `of=${disk}p1`, "status=none"];
     spawnSync("dd", copy, { input: `bluestore block device\n${uuid}\n` });
     const parts = [1, 2, 3].map((number) => ({ name: `${disk}p${number}` }));
-    const changed = `
-ANSWER = ${JSON.stringify(answer)}
-class Cluster:
-    def command(self, prefix):
-        return {"osds": []}
-before = label_uuids
-def label_uuids(device):
-    found = before(device)
-    log("COPIES", *found)
-    return found
-def make(device, entry, cluster, taken):
-    label_uuids(device)
-    return [0, own_uuids(device)[0], device.shown, ""]
-`;
-    const env = {
-      ...process.env,
-      WANTED: JSON.stringify({ ...everything, devices: [...parts, { name: disk }] }),
-    };
-    const { stdout, stderr } = spawnSync(
-      "python3",
-      ["-S", "-c", pythonScene("prepare_osds", { standIns: changed })],
-      {
-        env,
-        encoding: "utf8",
-      },
-    );
-    expect(stderr).toBe("");
-    expect(stdout.match(/^COPIES.*$/gm)).toEqual([`COPIES ${uuid}`, "COPIES"]);
+    const WANTED = JSON.stringify({ ...everything, devices: [...parts, { name: disk }] });
+    const copies = runPython("drivers.prepare_on_loop", { args: [answer], variables: { WANTED } });
+    expect(copies).toEqual([[uuid], []]);
     const findings = parseFindings(readFileSync(answer, "utf8"));
     rmSync(answer);
     expect(findings).toMatchObject({
@@ -601,23 +541,9 @@ def make(device, entry, cluster, taken):
 withPython(
   "the answer tells a logical volume from a plain device whose OSD has the same id",
   () => {
-    const run = `
-class Old:
-    id, uuid, device_class, told = 0, "aaaaaa-old", "", lambda _: [1]
-class Disk:
-    name, shown, serial = "sdb", "/dev/sdb", lambda _: ""
-findings = Findings()
-findings.add_on_volume(Disk(), Old())
-findings.add(Disk(), [0, "bbbbbb-new", "/dev/sdc", ""])
-print(findings.told())`;
-    const env = { ...process.env, WANTED: JSON.stringify(everything) };
-    const { stdout } = spawnSync(
-      "python3",
-      ["-S", "-c", pythonScene("prepare_osds", { standIns: "", run })],
-      { env, encoding: "utf8" },
-    );
+    const answer = runPython("drivers.answer_with_shared_id", {}) as string;
 
-    expect(parseFindings(stdout)?.osds.map(({ uuid, lvm }) => [uuid, lvm?.isEncrypted])).toEqual([
+    expect(parseFindings(answer)?.osds.map(({ uuid, lvm }) => [uuid, lvm?.isEncrypted])).toEqual([
       ["aaaaaa", true],
       ["bbbbbb", undefined],
     ]);

@@ -40,14 +40,19 @@ export const mutants = [
   ...inFile("src/scripts/prepare_osds.py", "src/kinds/ceph-cluster/osd/prepare-osds.test.ts", [
     ["pod-volume-advised-to-wipe", "what lies on it", "refuse_pod_volume(device)", "pass"],
   ]),
-  ...inFile("src/scripts/prepare_osds.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/prepare_osds.py", "src/scripts/unittest.test.ts", [
     ["pod-volume-loses-lvm", "keeps the logical volumes", " and not pod_volume_on(device)", ""],
   ]),
-  ...inFile("src/scripts/partitions.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/partitions.py", "src/scripts/unittest.test.ts", [
     ["pod-volume-loses-table", "keeps a partition table", "pod_volume_on(disk) is None", "True"],
   ]),
-  ...inFile("src/scripts/gate.py", "src/scripts/gate.test.ts", [
-    ["pod-volume-passes-the-gate", "outlives the", "if not is_own_claim:", "if False:"],
+  ...inFile("src/scripts/gate.py", "src/scripts/unittest.test.ts", [
+    [
+      "pod-volume-passes-the-gate",
+      "spares the raw block volume",
+      "if not is_own_claim:",
+      "if False:",
+    ],
   ]),
   ...inFile(
     "src/kinds/ceph-cluster/osd/moved-disks.ts",
@@ -70,7 +75,7 @@ export const mutants = [
     test: "src/kinds/ceph-cluster/deletion/clean-host.test.ts",
     named: "OSD of another cluster",
   },
-  ...inFile("src/scripts/gate.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/gate.py", "src/scripts/unittest.test.ts", [
     ["py-gate-asks-nobody", "needs a request", "if not evidence.asked_by:", "if False:"],
     [
       "py-gate-skips-the-owner",
@@ -109,7 +114,7 @@ export const mutants = [
       '"of=" + device.path',
     ],
   ]),
-  ...inFile("src/scripts/new_osd.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/new_osd.py", "src/scripts/unittest.test.ts", [
     [
       "trusts-the-state-new",
       "spares an OSD that first started under noin",
@@ -159,7 +164,7 @@ export const mutants = [
       "lambda: True",
     ],
   ]),
-  ...inFile("src/scripts/prepare_claim.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/prepare_claim.py", "src/scripts/unittest.test.ts", [
     [
       "reads-no-copy-in-the-view",
       "spares such an OSD inside an encrypted volume",
@@ -218,7 +223,7 @@ export const mutants = [
       ],
     ],
   ),
-  ...inFile("src/scripts/prepare_osds.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/prepare_osds.py", "src/scripts/unittest.test.ts", [
     [
       "takes-a-disk-unseen",
       "spares a disk that has got another OSD meanwhile",
@@ -262,7 +267,7 @@ export const mutants = [
       "lambda: ",
     ],
   ]),
-  ...inFile("src/scripts/partitions.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/partitions.py", "src/scripts/unittest.test.ts", [
     [
       "removes-a-foreign-table",
       "keeps the table of a disk that another cluster",
@@ -276,7 +281,7 @@ export const mutants = [
       "",
     ],
   ]),
-  ...inFile("src/scripts/lvm_osds.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/lvm_osds.py", "src/scripts/unittest.test.ts", [
     [
       "clears-an-osd-that-has-run",
       "of an unfinished OSD that has run stays",
@@ -315,7 +320,7 @@ export const mutants = [
       "Evidence(asked_by, lambda: True,",
     ],
   ]),
-  ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/wipe_osd.py", "src/scripts/unittest.test.ts", [
     [
       "wipes-an-osd-that-ceph-has",
       "spares an OSD that Ceph has",
@@ -377,7 +382,7 @@ export const mutants = [
       "lambda: True",
     ],
   ]),
-  ...inFile("src/scripts/clean_host.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/clean_host.py", "src/scripts/unittest.test.ts", [
     [
       "cleans-a-disk-unseen",
       "spares a disk of another cluster",
@@ -399,7 +404,7 @@ export const mutants = [
     ["removes-any-file", "sockets of other clusters", "fnmatch.fnmatchcase(name, each)", "True"],
     ["removes-shared-sockets", "sockets of other clusters", "len(entries(DATA)) == 1", "True"],
   ]),
-  ...inFile("src/scripts/rotate_passphrase.py", "src/scripts/rotate-passphrase.test.ts", [
+  ...inFile("src/scripts/rotate_passphrase.py", "src/scripts/unittest.test.ts", [
     [
       "kills-a-slot-before-its-write",
       "arrives after its read",

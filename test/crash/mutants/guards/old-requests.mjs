@@ -82,7 +82,7 @@ export const mutants = [
   ...inFile(`${cluster}/osd/removal/decide.ts`, `${cluster}/osd/removal/old-request.test.ts`, [
     ["old-removal-stays", "brings back", 'if (areClaimsReused) return "drop";', ""],
   ]),
-  ...inFile("src/scripts/wipe_osd.py", "src/scripts/gate.test.ts", [
+  ...inFile("src/scripts/wipe_osd.py", "src/scripts/unittest.test.ts", [
     ["old-wipe-takes-reused-claims", "successor that has run", 'osd["up_from"] > 0', "False"],
   ]),
   ...inFile(`${cluster}/mon/decide.ts`, `${cluster}/mon/decide.test.ts`, [

@@ -3,7 +3,7 @@ import { inFile } from "../in-file.mjs";
 const cluster = "src/kinds/ceph-cluster";
 const removal = `${cluster}/osd/removal`;
 const deletion = `${cluster}/deletion`;
-const onFiles = "src/scripts/gate.test.ts";
+const pythonTests = "src/scripts/unittest.test.ts";
 
 /** The guards of the steps that end an OSD or a cluster, before and beside the gate. */
 export const mutants = [
@@ -179,7 +179,7 @@ export const mutants = [
       "",
     ],
   ]),
-  ...inFile("src/scripts/clean_host.py", onFiles, [
+  ...inFile("src/scripts/clean_host.py", pythonTests, [
     [
       "py-cleans-any-unfinished-osd",
       "without an fsid",
@@ -207,7 +207,7 @@ export const mutants = [
       "return None",
     ],
   ]),
-  ...inFile("src/scripts/lvm.py", onFiles, [
+  ...inFile("src/scripts/lvm.py", pythonTests, [
     [
       "py-cleans-foreign-volumes",
       "only the logical volumes",
@@ -215,7 +215,7 @@ export const mutants = [
       "own = lvm.volumes",
     ],
   ]),
-  ...inFile("src/scripts/wipe_osd.py", onFiles, [
+  ...inFile("src/scripts/wipe_osd.py", pythonTests, [
     [
       "py-wipes-the-volume-of-a-living-osd",
       "logical volume of an OSD that",
@@ -235,7 +235,7 @@ export const mutants = [
       "return True",
     ],
   ]),
-  ...inFile("src/scripts/prepare_claim.py", onFiles, [
+  ...inFile("src/scripts/prepare_claim.py", pythonTests, [
     [
       "py-takes-a-claim-that-lost-its-header",
       "lost its LUKS header",

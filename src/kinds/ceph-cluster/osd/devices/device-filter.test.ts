@@ -1,8 +1,7 @@
-import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { hasPython } from "../../../../../test/support/has-python.ts";
-import { pythonScene } from "../../../../../test/support/python-scene.ts";
+import { runPython } from "../../../../../test/support/run-python.ts";
 import { goRegex } from "../../../../api/shared/go-regex.ts";
 import { regexAutomaton } from "../../../../api/shared/regex-automaton.ts";
 
@@ -124,26 +123,10 @@ const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   ),
 }));
 
-const run = `
-import sys
-given = json.load(sys.stdin)
-def matching(automaton):
-    WANTED["automaton"] = automaton
-    return list(filter(matches, given["texts"]))
-json.dump([matching(automaton) for automaton in given["automata"]], sys.stdout)
-`;
-const program = pythonScene("prepare_osds", { run });
-
 /** The texts that each filter matches in the script. */
 function inScript(filters: readonly string[]): Record<string, string[] | undefined> {
   const input = JSON.stringify({ automata: filters.map(regexAutomaton), texts });
-  const { stdout, stderr } = spawnSync("python3", ["-S", "-c", program], {
-    input,
-    env: { ...process.env, WANTED: "{}" },
-    encoding: "utf8",
-  });
-  expect(stderr).toBe("");
-  const matched = JSON.parse(stdout) as string[][];
+  const matched = runPython("drivers.match_filters", { input }) as string[][];
   return Object.fromEntries(filters.map((filter, index) => [filter, matched[index]]));
 }
 

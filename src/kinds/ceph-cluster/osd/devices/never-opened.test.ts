@@ -6,7 +6,7 @@ import {
   type RecordedDevice,
 } from "../../../../../test/support/device-tree.ts";
 import { hasPython } from "../../../../../test/support/has-python.ts";
-import { pythonScene } from "../../../../../test/support/python-scene.ts";
+import { runPython } from "../../../../../test/support/run-python.ts";
 import devicesModule from "../../../../scripts/devices.py";
 import osdScript from "../osd.sh";
 
@@ -69,25 +69,7 @@ for name; do if is_free "${tree.root}/dev/$name"; then echo "$name"; fi; done`;
 const withPython = hasPython ? test : test.skip; // without python3 the script cannot run
 
 withPython("the scripts in Python read only these devices", () => {
-  const standIns = `
-SYS = os.environ["ROOT"] + "/sys"
-def number_of(path):
-    return read(path) or None
-`;
-  const run = `
-import sys
-for name in sys.argv[1:]:
-    device = Device("%s/dev/%s" % (os.environ["ROOT"], name))
-    if not device.is_served() and not device.holders():
-        print(name)
-`;
-  const env = { ...process.env, ROOT: tree.root, WANTED: "{}" };
-  const { stdout, stderr } = spawnSync(
-    "python3",
-    ["-c", pythonScene("devices", { standIns, run }), ...names],
-    { env, encoding: "utf8" },
-  );
+  const given = { args: names, variables: { ROOT: tree.root } };
 
-  expect(stderr).toBe("");
-  expect(stdout.trim().split("\n")).toEqual(readable);
+  expect(runPython("drivers.readable_devices", given)).toEqual(readable);
 });

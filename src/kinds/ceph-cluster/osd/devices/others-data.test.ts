@@ -10,31 +10,9 @@ import {
   placedOsds,
   readiness,
 } from "../../../../../test/support/osd-world.ts";
-import { pythonScene } from "../../../../../test/support/python-scene.ts";
+import { runPython } from "../../../../../test/support/run-python.ts";
 
 const fsid = "11111111-2222-4333-8444-555555555555";
-
-/** The selection and the inspection are real, with the machine's blkid and partx on files. */
-const standIns = `
-DEV, SYS, UDEV, PROC, ANSWER = [WANTED["root"] + path for path in ("/dev", "/sys", "/udev", "/proc", "/answer")]
-DISKS = WANTED["disks"]
-def number_of(path):
-    return DISKS.get(os.path.basename(path), {}).get("number")
-read_file = read
-def read(path):
-    if path.startswith("/proc/"):
-        return WANTED.get("mountinfo", "") if path.endswith("mountinfo") else ""
-    return read_file(path)
-def label(path):
-    own = DISKS[os.path.basename(path)].get("label")
-    return None if own is None else {"osd_uuid": own_uuids(Device(path))[0], **own}
-class Cluster:
-    def command(self, *_, **__):
-        return {"osds": []}
-def make(device, *_):
-    return [0, device.name, device.shown, ""]
-`;
-const program = pythonScene("prepare_osds", { standIns });
 
 interface Disk extends RecordedDevice {
   /** The offset of data without a signature, as a closed volume of VeraCrypt has it. */
@@ -65,13 +43,13 @@ function inspect(disks: readonly Disk[], more: object = {}): Record<string, stri
     const wanted = {
       fsid,
       node: "node1",
-      root,
       disks: Object.fromEntries(known),
       ...selection,
       ...more,
     };
-    const env = { ...process.env, WANTED: JSON.stringify(wanted) };
-    expect(spawnSync("python3", ["-S", "-c", program], { env, encoding: "utf8" }).stderr).toBe("");
+    runPython("drivers.prepare_on_files", {
+      variables: { ROOT: root, WANTED: JSON.stringify(wanted) },
+    });
     const answer = readFileSync(join(root, "answer"), "utf8")
       .replaceAll(root, "")
       .replaceAll("/dev/", "");

@@ -365,6 +365,7 @@ test("what a new operator still has to do at the end is a problem", async () => 
   const { problems } = await runPlan(workload, { type: "write", how: "kill", at: 1 });
   expect(problems).toEqual([
     expect.stringMatching(/^a new operator still does: apply Service rook-ceph-mgr/),
+    "the operator logs at rest: Created",
   ]);
 });
 

@@ -1,10 +1,14 @@
 import type { CephObjectStore } from "../../../src/api/ceph-object-store/ceph-object-store.ts";
+import { keepingSleepers } from "../../../src/daemons/pod/budget.ts";
+import { daemonContainer } from "../../../src/daemons/pod/daemon-container.ts";
+import { keepingUsersStop } from "../../../src/daemons/pod/scale.ts";
 import {
   adminOpsSecret,
   rgwBudget,
   rgwDeployment,
   rgwService,
 } from "../../../src/kinds/ceph-object-store/build.ts";
+import type { Deployment, ManagedFields } from "../../../src/kube/index.ts";
 import { buildContexts } from "../../builders/build-contexts.ts";
 import { type BuiltObjects, built, contextOf, image, objectOf } from "../../builders/built.ts";
 
@@ -32,6 +36,32 @@ const servedZone = {
   filesHash: "",
 };
 
+const deployment = rgwDeployment(contextOf(plain, store), store, servedZone, image);
+
+/** The Deployment after a user has edited these fields of its spec. */
+const editedByUser = (fields: NonNullable<ManagedFields["fieldsV1"]>): Deployment => ({
+  ...structuredClone(deployment),
+  metadata: {
+    ...deployment.metadata,
+    managedFields: [{ manager: "kubectl", operation: "Update", fieldsV1: { "f:spec": fields } }],
+  },
+});
+
+function stopped(): Deployment {
+  const found = editedByUser({ "f:replicas": {} });
+  Object.assign(found.spec ?? {}, { replicas: 0 });
+  return found;
+}
+
+function budgetWithSleeper() {
+  const containers = { 'k:{"name":"rgw"}': { "f:command": {} } };
+  const found = editedByUser({ "f:template": { "f:spec": { "f:containers": containers } } });
+  Object.assign(daemonContainer(found) ?? {}, { command: ["sleep", "infinity"], args: [] });
+  const budget = rgwBudget(contextOf(plain, store), richStore);
+  if (budget === undefined) throw new Error("the store has no budget");
+  return built(keepingSleepers, budget, [{ ...found, status: { readyReplicas: 1 } }]);
+}
+
 export const objects: BuiltObjects = {
   "rgw-deployment": built(rgwDeployment, contextOf(plain, store), store, servedZone, image),
   "rgw-deployment-rich": built(
@@ -51,8 +81,10 @@ export const objects: BuiltObjects = {
       label: "19.2.3-0",
     },
   ),
+  "rgw-deployment-stopped-by-user": built(keepingUsersStop, deployment, stopped()),
   "rgw-service": built(rgwService, contextOf(plain, store), store, undefined),
   "rgw-budget": built(rgwBudget, contextOf(plain, store), richStore),
+  "rgw-budget-with-sleeper": budgetWithSleeper(),
   "rgw-admin-secret": built(adminOpsSecret, contextOf(plain, store), store, {
     accessKey: "access",
     secretKey: "secret",

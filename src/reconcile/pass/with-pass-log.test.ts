@@ -94,6 +94,23 @@ test("the line of a roll-out lists the changed fields, and says why the daemon r
   });
 });
 
+test("the line of a budget that closes for a mon's restart lists its changed field", async () => {
+  const { world, logOfPass } = await begin();
+  const disruptionManagement = { managePodBudgets: true };
+  await world.kube.mergePatch(CephCluster, cluster, { spec: { disruptionManagement } });
+  await world.settle();
+  const annotations = { mon: { team: "storage" } };
+  await world.kube.mergePatch(CephCluster, cluster, { spec: { annotations } });
+
+  expect(await logOfPass(clusterKind, cluster)).toContainEqual(
+    expect.objectContaining({
+      step: "mons",
+      object: "PodDisruptionBudget rook-ceph/rook-ceph-mon-pdb",
+      fields: ["spec.maxUnavailable: 1 -> 0"],
+    }),
+  );
+});
+
 test("a pass at rest logs only at debug, also if the used capacity has changed", async () => {
   const { world, logOfPass } = await begin();
   const status = { ceph: { capacity: { bytesTotal: 1, bytesUsed: 1 } } };

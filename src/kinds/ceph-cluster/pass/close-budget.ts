@@ -47,7 +47,7 @@ export async function closeBudgetForStop(
   if (!(await areAllThere(found))) return false;
   const isOpen = isOwnedBy(found, world.context.owner.uid) && found?.spec?.maxUnavailable !== 0;
   if (!isOpen || !(await replacesPod(act, batch))) return true;
-  return areAllThere(await close(world, act, budget));
+  return areAllThere(await close(world, act, budget, found));
 }
 
 /** A policy may reject the change in each pass. The budget must not close and open each time. */
@@ -62,12 +62,14 @@ async function close(
   { context }: World,
   { kube }: Act,
   { name, app }: AppBudget,
+  open: PodDisruptionBudget | undefined,
 ): Promise<PodDisruptionBudget | undefined> {
   const selected = appLabels(app, context.namespace);
   const wanted = budgetOf(context, { name, selected, allowed: { maxUnavailable: 0 } });
   let closed: PodDisruptionBudget | undefined;
   await rejectionOf(async () => {
-    closed = await kube.apply(PodDisruptionBudget, wanted, { fieldManager: applier.fieldManager });
+    const options = { fieldManager: applier.fieldManager, replaces: open ?? "nothing" } as const;
+    closed = await kube.apply(PodDisruptionBudget, wanted, options);
   });
   return closed;
 }

@@ -68,8 +68,8 @@ export const mutants = [
     [
       "eviction-before-the-closing",
       "just before the budget closes",
-      "return areAllThere(await close(world, act, budget));",
-      "return (await close(world, act, budget)) !== null;",
+      "return areAllThere(await close(world, act, budget, found));",
+      "return (await close(world, act, budget, found)) !== null;",
     ],
     ["eviction-before-a-stop", "has deleted a Pod", "ready.has(metadata.uid)", "true"],
     ["eviction-in-the-budget-only", "only the budget shows", " && !(metadata.name in evicted)", ""],

@@ -65,7 +65,7 @@ test-changed: install ## runs lint, types, spelling, the tests of the pages, and
 	@git rev-parse --quiet --verify '$(or $(SINCE),HEAD)^{commit}' >/dev/null || { echo "make test-changed: SINCE is '$(SINCE)'; give a commit or a branch" >&2; exit 1; }
 	npm run --silent lint
 	npm run --silent spelling
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/%,$(changed_files)) \
+	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/% tools/generate/%,$(changed_files)) \
 	  $(if $(filter %.py,$(changed_files)),$(python_tests))
 
 .PHONY: build

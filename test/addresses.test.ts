@@ -5,7 +5,7 @@ import {
   parseAddress,
   printedAddresses,
   withOldAddresses,
-} from "./support/old-addresses.ts";
+} from "../tools/generate/old-addresses.ts";
 import { anchorOf, headingAnchorsIn, hiddenAnchorsIn } from "./support/page-anchors.ts";
 
 const textOf = (path: string) => readFileSync(path, "utf8");

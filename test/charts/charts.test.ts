@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { parse } from "yaml";
-import { chartFiles } from "../support/chart-files.ts";
+import { chartFiles } from "../../tools/generate/chart-files.ts";
 import { gitOpsExamples } from "./git-ops-examples.ts";
 
 const textOf = (path: string) => readFileSync(path, "utf8");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { loadCrds } from "../../src/kinds/index.ts";
-import { kindFiles } from "../support/kind-files.ts";
+import { kindFiles } from "../../tools/generate/kind-files.ts";
 import { crdDefinitions } from "./generated/crds.ts";
 
 test.each(Object.entries(await kindFiles()))(

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { rowOf } from "../../src/cli/shared/diagnosis/health-checks/table.ts";
-import { meaningOf, sentencesOf } from "../support/render-health-checks-page.ts";
+import { meaningOf, sentencesOf } from "../../tools/generate/render-health-checks-page.ts";
 
 /** The alerts that find a health check by other metrics than `ceph_health_detail`. */
 const checksOfAlerts: Readonly<Record<string, string>> = {

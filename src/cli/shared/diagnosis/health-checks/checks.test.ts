@@ -1,5 +1,4 @@
 import { describe, expect, test } from "@jest/globals";
-import { placeholders } from "../../../../../test/support/render-health-checks-page.ts";
 import {
   commandsOf,
   operatorDeployment,
@@ -8,6 +7,7 @@ import {
   statusScene,
 } from "../../../../../test/support/status-scene.ts";
 import { keyOf } from "../../../../../test/support/store-objects.ts";
+import { placeholders } from "../../../../../tools/generate/render-health-checks-page.ts";
 import { CephCluster } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
 import type { FsMap } from "../../../../ceph/commands/fs.ts";

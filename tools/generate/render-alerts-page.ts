@@ -1,4 +1,4 @@
-import { type AlertRule, alertsOf } from "../monitoring/manifests.ts";
+import { type AlertRule, alertsOf } from "../../test/monitoring/manifests.ts";
 
 /** The text of docs/reference/alerts.md: the alerts of manifests/monitoring. */
 export function alertsPage(): string {

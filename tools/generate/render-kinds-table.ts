@@ -1,5 +1,5 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
-import { specFields } from "./spec-fields.ts";
+import { specFields } from "../../test/support/spec-fields.ts";
 
 /**
  * Which kinds the operator reconciles, with links to their sections in docs/reference/fields.md.

@@ -1,7 +1,12 @@
 import type { CrdDefinition } from "../../src/api/crd/crd.ts";
+import {
+  type Effect,
+  fieldTable,
+  type SpecField,
+  specFields,
+} from "../../test/support/spec-fields.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 import { kindsTable } from "./render-kinds-table.ts";
-import { type Effect, fieldTable, type SpecField, specFields } from "./spec-fields.ts";
 
 /**
  * The text of docs/reference/fields.md: which fields of each kind act, and what their removal does.

@@ -2,7 +2,7 @@
 // address gets Markdown that leads to its topic. tools/site/forwards.mjs reads the same table.
 import { readFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
-import { anchorOf } from "./page-anchors.ts";
+import { anchorOf } from "../../test/support/page-anchors.ts";
 
 /**
  * Each address in the messages, alerts, help, manifests and charts of any release or of today's

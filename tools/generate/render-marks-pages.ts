@@ -1,7 +1,7 @@
 import { operatorKinds } from "../../src/kinds/index.ts";
 import { finalizerOf } from "../../src/reconcile/deletion/finalizer.ts";
-import { type Mark, type Nature, natures } from "../marks/mark.ts";
-import { marks } from "../marks/marks.ts";
+import { type Mark, type Nature, natures } from "../../test/marks/mark.ts";
+import { marks } from "../../test/marks/marks.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 
 const nameOf = ({ place, keys }: Mark) =>

@@ -1,12 +1,12 @@
-import { clusterCases } from "../why-not/cases/cluster.ts";
-import { csiCases } from "../why-not/cases/csi.ts";
-import { daemonCases } from "../why-not/cases/daemons.ts";
-import { diskCases } from "../why-not/cases/disks.ts";
-import { jobCases } from "../why-not/cases/jobs.ts";
-import { osdFormCases } from "../why-not/cases/osd-forms.ts";
-import { selectionCases } from "../why-not/cases/selection.ts";
-import { storageCases } from "../why-not/cases/storage.ts";
-import type { WhyNotCase } from "../why-not/why-not-case.ts";
+import { clusterCases } from "../../test/why-not/cases/cluster.ts";
+import { csiCases } from "../../test/why-not/cases/csi.ts";
+import { daemonCases } from "../../test/why-not/cases/daemons.ts";
+import { diskCases } from "../../test/why-not/cases/disks.ts";
+import { jobCases } from "../../test/why-not/cases/jobs.ts";
+import { osdFormCases } from "../../test/why-not/cases/osd-forms.ts";
+import { selectionCases } from "../../test/why-not/cases/selection.ts";
+import { storageCases } from "../../test/why-not/cases/storage.ts";
+import type { WhyNotCase } from "../../test/why-not/why-not-case.ts";
 import { code, markdownTable } from "./markdown-table.ts";
 
 /** The text of docs/reference/messages.md: the message of each case in test/why-not/cases. */

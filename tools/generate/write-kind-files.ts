@@ -1,6 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { version } from "../../src/version.ts";
-import { withRemedies } from "../monitoring/alert-remedies.ts";
+import { withRemedies } from "../../test/monitoring/alert-remedies.ts";
 import { kindFiles } from "./kind-files.ts";
 
 // `make manifests` runs this before it writes the pages and the charts, which are made from these

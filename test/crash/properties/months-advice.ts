@@ -6,6 +6,7 @@ import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import type { Step } from "../../../src/cli/shared/findings/remedy.ts";
 import { passphraseName } from "../../../src/kinds/ceph-cluster/storage/osd-claims.ts";
 import { Deployment, PersistentVolumeClaim, Secret } from "../../../src/kube/kinds.ts";
+import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { recoverIn } from "../../support/recover-world.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
 import { awaited } from "./months-deeds.ts";
@@ -38,9 +39,13 @@ export async function safeStatus(life: Life): Promise<Status> {
   return status;
 }
 
+/** The start waits for a mon that was replaced after the snapshot, until the user forces it. */
 function* startCluster(life: Life): Errand {
-  const tools = toolsIn(life.world, (line) => life.note(line));
-  yield* awaited(start(tools, { timeoutMs: minute, isForced: false }));
+  const tools = () => toolsIn(life.world, (line) => life.note(line));
+  if ((yield* awaited(start(tools(), { timeoutMs: minute, isForced: false }))) === 0) return;
+  yield 30 * minute;
+  if (life.isShutDown && hasQuorum(life.ceph))
+    yield* awaited(start(tools(), { timeoutMs: minute, isForced: true }));
 }
 
 /** `jackdaw recover` does not ask Vault, so the user copies its passphrases into Secrets. */

@@ -80,7 +80,8 @@ async function operate(subject: MdsSubject, places: Record<string, string>) {
   const ceph: Ceph = {
     ...subject.ceph,
     command: (command, options) => {
-      changes.push(`${String(command["var"])} ${String(command["val"])}`);
+      const isRead = command.prefix === "fs dump";
+      if (!isRead) changes.push(`${String(command["var"])} ${String(command["val"])}`);
       return subject.ceph.command(command, options);
     },
   };

@@ -7,10 +7,10 @@ import { commands } from "../src/cli/commands/index.ts";
 import { descriptionOf, entries } from "../src/cli/frame/help.ts";
 import { version } from "../src/version.ts";
 import { printedAddresses } from "../tools/generate/old-addresses.ts";
+import { referencePages } from "../tools/generate/reference-pages.ts";
 import { releases } from "./releases/releases.ts";
 import { commandBlocks } from "./support/command-blocks.ts";
 import { headingAnchorsIn, withoutCode } from "./support/page-anchors.ts";
-import { referencePages } from "./support/reference-pages.ts";
 import { testedCommands } from "./support/tested-commands.ts";
 
 const top = new URL("..", import.meta.url).pathname;

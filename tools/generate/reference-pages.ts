@@ -6,16 +6,16 @@ import { createFenceGauge } from "../../src/kinds/ceph-cluster/dead-nodes/metric
 import { createCertificateGauges } from "../../src/kinds/ceph-object-store/certificate-metrics.ts";
 import { loadCrds, operatorKinds } from "../../src/kinds/index.ts";
 import { createRuntimeMetrics, registerProcessMetrics } from "../../src/runtime/index.ts";
-import { code, markdownTable } from "../../tools/generate/markdown-table.ts";
-import { alertsPage } from "../../tools/generate/render-alerts-page.ts";
-import { commandsPage } from "../../tools/generate/render-commands-page.ts";
-import { fieldsPage } from "../../tools/generate/render-fields-page.ts";
-import { healthChecksPage } from "../../tools/generate/render-health-checks-page.ts";
-import { kindsPage } from "../../tools/generate/render-kinds-page.ts";
-import { labelsPage, recordsPage } from "../../tools/generate/render-marks-pages.ts";
-import { messagesPage } from "../../tools/generate/render-messages-page.ts";
-import { problemsPage } from "../../tools/generate/render-problems-page.ts";
-import { settingsPage } from "../../tools/generate/render-settings-page.ts";
+import { code, markdownTable } from "./markdown-table.ts";
+import { alertsPage } from "./render-alerts-page.ts";
+import { commandsPage } from "./render-commands-page.ts";
+import { fieldsPage } from "./render-fields-page.ts";
+import { healthChecksPage } from "./render-health-checks-page.ts";
+import { kindsPage } from "./render-kinds-page.ts";
+import { labelsPage, recordsPage } from "./render-marks-pages.ts";
+import { messagesPage } from "./render-messages-page.ts";
+import { problemsPage } from "./render-problems-page.ts";
+import { settingsPage } from "./render-settings-page.ts";
 
 /** The text of every generated page, by its path. Reads manifests/ in the working directory. */
 export async function referencePages(): Promise<Record<string, string>> {
@@ -34,7 +34,7 @@ export async function referencePages(): Promise<Record<string, string>> {
     records: recordsPage(),
   };
   const note =
-    "\n<!-- `make manifests` writes this page; see test/support/reference-pages.ts -->\n";
+    "\n<!-- `make manifests` writes this page; see tools/generate/reference-pages.ts -->\n";
   const titleOf = (text: string) => text.slice(2, text.indexOf("\n"));
   const links = Object.entries(pages).map(
     ([name, text]) => `- [${titleOf(text)}](reference/${name}.md)\n`,
@@ -123,7 +123,7 @@ function rightsPage(): string {
     const scope = scopes[name];
     if (scope === undefined)
       throw new Error(
-        `${kind} ${name} is new: add where it applies to test/support/reference-pages.ts`,
+        `${kind} ${name} is new: add where it applies to tools/generate/reference-pages.ts`,
       );
     const rows = rules.map(({ apiGroups, resources, resourceNames = ["all"], verbs }) =>
       [apiGroups.map((group) => group || "core"), resources, resourceNames, verbs].map((list) =>

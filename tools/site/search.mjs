@@ -117,12 +117,14 @@ function boostTerm(term) {
 }
 
 /** Most readers look for a task in running Ceph, so all other pages count less. */
-function boostDocument(address, term) {
+function boostDocument(address, term, { titles }) {
   // the long tables of the reference match almost every search, but only they explain each code
   if (address.includes("/reference/")) return term.includes("_") ? 1 : 0.6;
   // the index of the manual, the contents of its folders and its limits touch every topic
   if (/\/(?:(?:limits|operating|disks|troubleshooting)\.html)?#/.test(address)) return 0.6;
-  return /\/(?:design\/|controllers\/|repository\/|operate\/upgrades\.html)/.test(address) ? 0.4 : 1;
+  if (/\/(?:design\/|controllers\/|repository\/|operate\/upgrades\.html)/.test(address)) return 0.4;
+  // the top of a page leads to the right procedure, but is short and has no heading above it
+  return titles.length === 0 ? 1.6 : 1;
 }
 
 /** The settings of MiniSearch. A section need not have all words of a search; more rank higher. */

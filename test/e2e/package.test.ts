@@ -60,6 +60,7 @@ test("both ways install the same files, only what runs, the manifests, and no No
     "./dist/licenses.txt",
     "./dist/sbom.cdx.json",
     "./lib/licenses.txt",
+    "./manifests/rescue/fail-over.sh",
     "./package.json",
   ]);
   expect((await cloned.do("ls node_modules/.bin")).split("\n")).not.toContain("node");

@@ -128,7 +128,8 @@ function osdsIn(
     fsid: locked.content.fsid,
     ...(claimPassphrases.length > 0 && verdict(opens(locked, claimPassphrases))),
   };
-  const running = guests
+  // an OSD has one admin socket, also while its former Pod is still on the node
+  const running = [...new Map(guests.map((osd) => [osd.uuid, osd])).values()]
     .filter(
       ({ id, fsid, uuid }) => runs("osd", id, fsid) && !found.some((osd) => osd.uuid === uuid),
     )

@@ -157,11 +157,12 @@ describe("a cluster on the host network", () => {
           expect(containers).toMatchObject([{ resources: { requests: { memory } } }]);
           await expectActiveMds();
         },
-        { ...slowly, seconds: 200 },
+        // an edit waits for up to five minutes while a mon that has just gone away may return
+        { ...slowly, seconds: 450 },
       );
     }
 
-    test("serves CephFS with an edited MDS", () => editMds("300Mi"), 400_000);
+    test("serves CephFS with an edited MDS", () => editMds("300Mi"), 500_000);
 
     test("edits the MDS also while a new image waits for the absent mon", async () => {
       const { cephVersion } = (await readCephCluster()).spec;
@@ -182,7 +183,7 @@ describe("a cluster on the host network", () => {
 
       expect(await imagesOfMds()).toEqual(before);
       await patchCephCluster({ cephVersion });
-    }, 500_000);
+    }, 700_000);
 
     test("gives a renewed certificate to the two serving RGWs, of which one always serves", async () => {
       expect(await servedCertificates(1, 2)).toEqual(["first", "first"]);

@@ -128,5 +128,7 @@ test("for any valid spelling of a value, the second pass writes nothing", async 
   await fc.assert(fc.asyncProperty(spellings, writesNothingAgain), {
     examples: faultsOfReleases.map((each) => [{ ...plain, ...each }]),
     numRuns: 20,
+    // each run of the tests checks the same spellings
+    seed: 20270104,
   });
 }, 120_000);

@@ -6,7 +6,6 @@ import { observe } from "../../../src/cli/shared/diagnosis/observe.ts";
 import type { Step } from "../../../src/cli/shared/findings/remedy.ts";
 import { passphraseName } from "../../../src/kinds/ceph-cluster/storage/osd-claims.ts";
 import { Deployment, PersistentVolumeClaim, Secret } from "../../../src/kube/kinds.ts";
-import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { recoverIn } from "../../support/recover-world.ts";
 import { toolsIn } from "../../support/shutdown-scene.ts";
 import { awaited } from "./months-deeds.ts";
@@ -44,8 +43,7 @@ function* startCluster(life: Life): Errand {
   const tools = () => toolsIn(life.world, (line) => life.note(line));
   if ((yield* awaited(start(tools(), { timeoutMs: minute, isForced: false }))) === 0) return;
   yield 30 * minute;
-  if (life.isShutDown && hasQuorum(life.ceph))
-    yield* awaited(start(tools(), { timeoutMs: minute, isForced: true }));
+  if (life.isShutDown) yield* awaited(start(tools(), { timeoutMs: minute, isForced: true }));
 }
 
 /** `jackdaw recover` does not ask Vault, so the user copies its passphrases into Secrets. */

@@ -107,6 +107,8 @@ function outageHasWaitingClients({ life, status, ageOf }: Case): string | undefi
   // the mgr hears of a change late
   if (status.state !== "outage" || ageOf(clientsWrite) <= minute + life.hardware.reportMs)
     return undefined;
+  // a restore can replace the Pods of all mons, and the simulated Ceph notices that only later
+  if (life.now - life.restoredAt <= minute) return undefined;
   return "it reports an outage, but clients can write";
 }
 

@@ -73,6 +73,8 @@ export class Life {
   readonly drains = new Map<string, OpenDrain>();
   /** When something last failed without warning. */
   failedAt = 0;
+  /** When etcd was restored. */
+  restoredAt = 0;
   /** When a node last got a disk, which only the next inspection finds. */
   diskAddedAt = 0;
   /** Until then, new Pods of mgrs do not become ready. */
@@ -207,6 +209,7 @@ export class Life {
     this.world.sim.stop();
     this.#enter(await goBack(this.world, snapshot, optionsOf(this.hardware)));
     this.failedAt = this.now;
+    this.restoredAt = this.now;
     this.#calm.since = this.now;
   }
 

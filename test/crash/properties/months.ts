@@ -163,7 +163,9 @@ const errands = {
     life.note(`the disk of osd.${osd.id} dies`);
     life.failedAt = life.now;
     life.deadDisks.set(osd.uuid, pod.metadata.labels?.["ceph.rook.io/pvc"]);
-    life.world.sim.controllers.crash({ namespace, name: pod.metadata.name ?? "" }, diskError);
+    // the chosen Pod may be a former one of that OSD, which a kubelet has evicted
+    const { metadata } = pods.find((each) => each.metadata.uid === osd.pod) ?? pod;
+    life.world.sim.controllers.crash({ namespace, name: metadata.name ?? "" }, diskError);
     yield forMs;
     yield* addDisk(life, osd.hostname);
   },

@@ -167,7 +167,7 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/released-pods"],
     on: "the Deployment of a daemon that waited for a Pod on a node that is not Ready",
     is: "derived",
-    says: "the Pods that the operator has released; its change makes Kubernetes start the new Pod at once",
+    says: "the Pods that the operator has released; its change makes Kubernetes start the new Pod immediately",
   },
   {
     place: "annotation",

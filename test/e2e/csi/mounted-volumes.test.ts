@@ -142,16 +142,7 @@ describe("volumes that a Pod keeps writing to", () => {
     const before = (await plugins()).map(({ metadata }) => metadata.uid);
     const tar = join(testCluster.state, "operator-next.tar");
     await run(join(top, "test/cluster/operator-image"), [tar, "jackdaw/operator:next"]);
-    for (const node of [1, 2, 3])
-      await run("ctr", [
-        "-a",
-        join(testCluster.state, `node${node}/containerd.sock`),
-        "-n",
-        "k8s.io",
-        "image",
-        "import",
-        tar,
-      ]);
+    for (const node of [1, 2, 3]) await testCluster.loadImageOn(node, tar);
 
     await helm(["upgrade", "rook-ceph", chart("rook-ceph"), "--set=image.tag=next"]);
     await operator.available();

@@ -36,8 +36,7 @@ export async function installVolSync(): Promise<void> {
   const { chart, archive, moverArchive } = requireVolSync();
   await follower("docs/quick-start.md")("Take a snapshot", [0]);
   // `loadImage` would also give the large image to the slow nodes with their own kernels
-  const socket = join(testCluster.state, "node1/containerd.sock");
-  await run("ctr", ["-a", socket, "-n", "k8s.io", "image", "import", archive], { seconds: 300 });
+  await testCluster.loadImageOn(1, archive);
   await kernelNode.load([moverArchive]);
   await whenCrdsAreEstablished();
   await kubectl(["apply", "-f", join(top, "manifests/snapshot-classes.yaml")]);

@@ -89,8 +89,9 @@ function exitsIn({ containerd, events }: RuntimeLogs, killed: readonly string[])
     const {
       id,
       exit_status: exitCode = 0,
-      exited_at: at,
-    } = JSON.parse(json) as { id: string; exit_status?: number; exited_at: string };
+      exited_at: { seconds },
+    } = JSON.parse(json) as { id: string; exit_status?: number; exited_at: { seconds: number } };
+    const at = new Date(seconds * 1000).toISOString();
     const own = created.find((each) => each.id === id);
     if (own === undefined || killed.includes(id)) return [];
     // the kubelet also stops a container that fails its liveness probe, and then starts it again

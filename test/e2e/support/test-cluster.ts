@@ -10,6 +10,12 @@ export const top = fileURLToPath(new URL("../../..", import.meta.url));
 
 const state = process.env["CLUSTER_STATE"] ?? "/var/tmp/testcluster";
 const script = join(top, "test/cluster/cluster");
+/** The command line of containerd's client, for the containers and images of a node. */
+const ctrOf = (node: number): [string, ...string[]] => [
+  join(state, "bin/ctr"),
+  `--address=${join(state, `node${node}/containerd.sock`)}`,
+  "--namespace=k8s.io",
+];
 /** A file with the image that Ceph's daemons are to run instead of Debian's. */
 const givenImage = process.env["CEPH_IMAGE"];
 
@@ -107,21 +113,7 @@ export const testCluster = {
     id: string,
     signal: "SIGKILL" | "SIGSTOP" | "SIGCONT",
   ): Promise<void> {
-    const socket = join(state, `node${node}/containerd.sock`);
-    await testCluster.exec(
-      node,
-      "ctr",
-      "--address",
-      socket,
-      "--namespace",
-      "k8s.io",
-      "task",
-      "kill",
-      "--all",
-      "--signal",
-      signal,
-      id,
-    );
+    await testCluster.exec(node, ...ctrOf(node), "task", "kill", "--all", "--signal", signal, id);
   },
 
   /** Freezes the API server, or lets it go on. */
@@ -163,10 +155,15 @@ export const testCluster = {
     await run(script, ["load", tar], { seconds: 600 });
   },
 
+  /** Gives only this node the images of a tar. */
+  async loadImageOn(node: number, tar: string): Promise<void> {
+    const [ctr, ...options] = ctrOf(node);
+    await run(ctr, [...options, "image", "import", tar], { seconds: 300 });
+  },
+
   /** Gives an image that a node has a further name there, as if the node had pulled that one. */
   async tagImage(node: number, image: string, alias: string): Promise<void> {
-    const ctr = ["ctr", "-a", join(state, `node${node}/containerd.sock`), "-n", "k8s.io"];
-    await testCluster.exec(node, ...ctr, "images", "tag", "--force", image, alias);
+    await testCluster.exec(node, ...ctrOf(node), "images", "tag", "--force", image, alias);
   },
 
   /**

@@ -50,6 +50,17 @@ export function limitsOf({ metadata, status }: Stored<ResourceQuota>): QuotaLimi
 }
 
 /**
+ * Whether a quota has a new or lower limit that the quota controller has not put into effect yet.
+ * The API server enforces only the status, so a dry run passes although a later Pod may not.
+ */
+export function hasPendingLimit({ spec, status }: ResourceQuota): boolean {
+  return Object.entries(spec?.hard ?? {}).some(([resource, hard]) => {
+    const inEffect = status?.hard?.[resource];
+    return inEffect === undefined || amountOf(hard) < amountOf(inEffect);
+  });
+}
+
+/**
  * The limits that a refusal of the API server names, each with what the Pod has requested; empty
  * for another refusal.
  */

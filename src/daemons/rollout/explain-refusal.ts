@@ -12,6 +12,13 @@ export function refusedPodTrouble(refusal: PodRefusal, fields: SettingFields): T
   switch (refusal.type) {
     case "quotasUnknown":
       return { what: "waits until others have their new Pods", since: undefined, help: "" };
+    case "quotaPending":
+      return {
+        what: "is not updated, because a quota may refuse its new Pod",
+        since: undefined,
+        detail: `Kubernetes has not yet put ResourceQuota ${refusal.quota} into effect`,
+        help: "if that takes more than a minute, check that kube-controller-manager runs its quota controller",
+      };
     case "quota": {
       const { quota, resource, used, hard } = refusal.limit;
       const useLess =

@@ -84,6 +84,11 @@ test.each([
     'Pod "a" is invalid: spec.containers[1].image: Required value',
     "answer",
   ],
+  [
+    "a quota whose use is unknown, which would refuse the present Pod, too",
+    "status unknown for quota: q, resources: requests.memory",
+    "answer",
+  ],
   ["a Role from before the operator needed this right", noRight("pods"), undefined],
   [
     "a webhook that cannot be asked in a dry run",
@@ -152,6 +157,21 @@ test.each([
   const { a } = await refused(growing(), { quotas: [quota("3Gi", "3Gi", spec)] });
 
   expect(a).toBe(type);
+});
+
+test.each([
+  ["is new", { metadata: { name: "team" }, spec: { hard: { pods: "3" } } }, "quotaPending"],
+  ["has a further limit", quota("3Gi", "9Gi", { hard: { pods: "3" } }), "quotaPending"],
+  ["was lowered", quota("3Gi", "9Gi", { hard: { "requests.memory": "3Gi" } }), "quotaPending"],
+  ["was raised", quota("3Gi", "9Gi", { hard: { "requests.memory": "10Gi" } }), undefined],
+  ["is in effect", quota("3Gi", "9Gi", { hard: { "requests.memory": "9216Mi" } }), undefined],
+  [
+    "is new, and covers other Pods",
+    { metadata: { name: "team" }, spec: { hard: { pods: "3" }, scopes: ["Terminating"] } },
+    undefined,
+  ],
+])("whether a daemon waits for the status of a quota that %s", async (_case, given, type) => {
+  expect(await refused([change("a", "2Gi")], { quotas: [given] })).toEqual({ a: type });
 });
 
 function priority(operator: string) {

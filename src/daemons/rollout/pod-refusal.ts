@@ -21,7 +21,13 @@ import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
 import { applier } from "../names.ts";
 import { creationFailure, isReady, presentPods } from "../pod/pods.ts";
-import { amountOf, exceededLimits, quotaUse } from "../pod/quota-use.ts";
+import {
+  amountOf,
+  exceededLimits,
+  hasPendingLimit,
+  isInScope,
+  quotaUse,
+} from "../pod/quota-use.ts";
 import { type Replacement, type Shortage, shortagesOf } from "./fit-quotas.ts";
 import type { RolloutWorld } from "./world.ts";
 
@@ -30,6 +36,8 @@ export type PodRefusal =
   /** `limitRanges`: the names of those that can be the cause of this answer. */
   | { readonly type: "answer"; readonly message: string; readonly limitRanges: readonly string[] }
   | ({ readonly type: "quota" } & Shortage)
+  /** This quota is about to take effect, and may then refuse the Pod. */
+  | { readonly type: "quotaPending"; readonly quota: string }
   /** The operator may not read the quotas, so daemons that need more restart one at a time. */
   | { readonly type: "quotasUnknown"; readonly fitsAlone: true };
 
@@ -83,7 +91,7 @@ export async function podRefusals(
 
 /** Whether a refusal lasts, and does not end once the rest of the batch has its new Pods. */
 export const isLasting = (refusal: PodRefusal): boolean =>
-  refusal.type === "answer" || !refusal.fitsAlone;
+  refusal.type === "answer" || refusal.type === "quotaPending" || !refusal.fitsAlone;
 
 type RunningChange = PodChange & { readonly present: readonly Stored<Pod>[] };
 
@@ -100,7 +108,7 @@ const asDryRun = { fieldManager: applier.fieldManager, dryRun: true } as const;
 
 /** Refusals that do not depend on who creates the Pod. */
 const forAnyone =
-  /" is invalid: |PriorityClass|violates PodSecurity|failed quota|usage per|request ratio|looking up service account|failed calling webhook/;
+  /" is invalid: |PriorityClass|violates PodSecurity|failed quota|status unknown for quota|usage per|request ratio|looking up service account|failed calling webhook/;
 
 async function ask(seen: Seen, clients: Clients, change: RunningChange): Promise<Answer> {
   const { kube } = clients;
@@ -222,9 +230,15 @@ async function quotaRefusals(
     quotas === undefined
       ? batch.filter((each) => !shortages.has(each.daemon) && needsMore(each)).slice(1)
       : [];
+  const pending = quotas?.filter(hasPendingLimit) ?? [];
+  const waiting = batch.flatMap(({ daemon, next }) => {
+    const quota = pending.find((each) => isInScope(each, next))?.metadata.name;
+    return quota === undefined ? [] : [[daemon, { type: "quotaPending", quota }] as const];
+  });
   return [
     ...[...shortages].map(([daemon, each]) => [daemon, { type: "quota", ...each }] as const),
     ...unsure.map(({ daemon }) => [daemon, { type: "quotasUnknown", fitsAlone: true }] as const),
+    ...waiting,
   ];
 }
 

@@ -135,6 +135,11 @@ export const mutants = [
       "",
     ],
     ["restart-trusts-unread-quotas", "without the right", "quotas === undefined", "false"],
+    ["restart-before-a-new-quota", "waits for the status", "...waiting,", ""],
+    ["restart-despite-an-unknown-use", "whose use is unknown", "|status unknown for quota", ""],
+  ]),
+  ...inFile("src/daemons/pod/quota-use.ts", `${engine}/pod-refusal.test.ts`, [
+    ["restart-before-a-lower-quota", "was lowered", "amountOf(hard) < amountOf(inEffect)", "false"],
   ]),
   ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
     ["restart-of-all-halted-osds", "changes one of those", "halted.slice(0, 1)", "halted"],

@@ -70,6 +70,21 @@ describe("under a quota", () => {
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
   });
 
+  test("that is applied with the change, no OSD is stopped before it is in effect", async () => {
+    const world = await nineOsds();
+    await world.kube.create(ResourceQuota, quotaOf(namespace, { "requests.memory": "18Gi" }));
+
+    await change(world, requesting("3Gi"), 1);
+
+    expect(await withoutPod(world)).toEqual([]);
+    expect(await world.condition("Progressing")).toMatchObject({
+      message: expect.stringContaining("Kubernetes has not yet put ResourceQuota team into effect"),
+    });
+    await limitMemory(world, "27Gi");
+    await change(world, {});
+    expect(await osdsWith(world, "3Gi")).toBe(9);
+  });
+
   /** All OSDs request 3 GiB, and two of node1 have lost their Pods to a quota with room for seven. */
   async function starved(): Promise<TestWorld> {
     const world = await nineOsds();

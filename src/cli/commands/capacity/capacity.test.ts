@@ -35,6 +35,17 @@ const world: CapacityWorld = {
 const screenOf = (seen: CapacityWorld, ...without: string[]) =>
   formatCapacity(decideCapacity(seen, without), plainScreen);
 
+test("a subvolume that a static volume shares with a second namespace is promised once", () => {
+  const path = "/volumes/csi/csi-vol-1/x";
+  const volumes = [
+    volumeOf("100Gi", { pool: "images", subvolumePath: path }),
+    volumeOf("100Gi", { pool: "images", staticVolume: "true", rootPath: path }),
+    volumeOf("20Gi", { pool: "images", staticVolume: "true", rootPath: "/media" }),
+  ];
+
+  expect(screenOf({ ...world, volumes })).toContain("Claims have been promised 120 GiB");
+});
+
 test("one screen has the room, its limit, the promises, and the worst disk and node", () => {
   expect(screenOf(world)).toMatchInlineSnapshot(`
 "Pools on all disks: 6 OSDs, 2.2 TiB of 5.4 TiB raw used

@@ -121,7 +121,10 @@ function disksNamed(
   );
 }
 
-/** The sum of the sizes of the PersistentVolumes, by the name of the pool that has their data. */
+/**
+ * The sum of the sizes of the PersistentVolumes, by the name of the pool that has their data. A
+ * static volume in the folder of a provisioned one shares its quota, so it adds nothing.
+ */
 function promisesOf({ facts, filesystems, volumes }: CapacityWorld) {
   if (volumes === undefined) return undefined;
   const poolNames = new Map(facts.osdMap.pools.map((pool) => [idOfPool(pool), pool.pool_name]));
@@ -129,7 +132,13 @@ function promisesOf({ facts, filesystems, volumes }: CapacityWorld) {
     filesystems.map(({ mdsmap }) => [mdsmap.fs_name, poolNames.get(mdsmap.data_pools[0] ?? -1)]),
   );
   const promised = new Map<string | undefined, number>();
+  const attributes = volumes.map(({ spec }) => spec?.csi?.volumeAttributes ?? {});
+  const provisioned = attributes.flatMap(({ staticVolume, subvolumePath }) =>
+    staticVolume === "true" ? [] : (subvolumePath ?? []),
+  );
   for (const { spec } of volumes) {
+    const { staticVolume, rootPath = "" } = spec?.csi?.volumeAttributes ?? {};
+    if (staticVolume === "true" && provisioned.some((path) => rootPath.startsWith(path))) continue;
     const { dataPool, pool, fsName = "" } = spec?.csi?.volumeAttributes ?? {};
     const name = dataPool || pool || firstPools.get(fsName);
     const bytes = parseQuantity(spec?.capacity?.["storage"] ?? "") ?? 0;

@@ -21,7 +21,7 @@ export interface Choices {
 
 /** All that the decision rests on. */
 export interface VolumeWorld
-  extends Pick<Inventory, "profiles" | "volumes" | "referred" | "orphans"> {
+  extends Pick<Inventory, "profiles" | "volumes" | "referred" | "orphans" | "staticOnly"> {
   readonly claims: readonly Stored<PersistentVolumeClaim>[];
   readonly classes: readonly Stored<StorageClass>[];
 }
@@ -38,6 +38,7 @@ export type Obstacle =
         | "wouldFormat"
         | "wouldShare"
         | "beingProvisioned"
+        | "staticOnly"
         | "severalVolumes";
     }
   /** The PersistentVolume `volume` has its name, or is the one of its claim. */
@@ -164,6 +165,8 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
     else if (!bound && name === `pvc-${claim?.metadata.uid}`) hold({ type: "beingProvisioned" });
     else if (isForeign) hold({ type: "otherNamespace" });
     else if (served !== undefined) hold({ type: "claimServed", volume: served });
+    else if (world.staticOnly.includes(orphan) && !choices.claims.has(orphan.name))
+      hold({ type: "staticOnly" });
     else if (isContested) hold({ type: "severalVolumes" });
     else if (storageClass === undefined)
       hold({ type: "noClass", asked: choices.classes.get(orphan.name) });
@@ -206,9 +209,9 @@ export function decideVolumes(world: VolumeWorld, choices: Choices): VolumePlan 
  * the driver's record. Anybody can write a claim that names a volume, so it `isForeign` if such a
  * claim is outside the recorded namespace, or not the only one.
  */
-function assignClaims({ orphans, claims }: VolumeWorld, choices: Choices) {
+function assignClaims({ orphans, staticOnly, claims }: VolumeWorld, choices: Choices) {
   const naming = Map.groupBy(claims, ({ spec }) => spec?.volumeName || undefined);
-  const assigned = orphans.map((orphan) => {
+  const assigned = [...orphans, ...staticOnly].map((orphan) => {
     const chosen = choices.claims.get(orphan.name);
     const recorded = recordedClaim(orphan);
     const home = recorded?.split("/")[0] ?? orphan.journal["csi.volume.owner"];

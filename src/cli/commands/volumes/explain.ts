@@ -43,6 +43,8 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
     "These images have a file system, which only one node may write. Take ReadWriteMany out of --access, or add --mode VOLUME=Block if their claims have that volumeMode:",
   claimServed:
     "The claims of these volumes have other PersistentVolumes. To read one, give it a new claim with --claim VOLUME=NAMESPACE/NAME:",
+  staticOnly:
+    "Static PersistentVolumes use these subvolumes, but the PersistentVolumes of their first claims are gone. If a first claim needs its volume back, name it with --claim VOLUME=NAMESPACE/NAME:",
   nameTaken:
     "Other PersistentVolumes have the names of these volumes. If nothing uses one, set it to Retain and delete it:",
   beingProvisioned: "The driver is still creating these volumes:",

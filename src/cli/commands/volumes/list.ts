@@ -4,7 +4,7 @@ import { printable } from "../../frame/printable.ts";
 import { type Screen, saySize, table } from "../../frame/terminal.ts";
 import { type Located, uuidIn } from "../../shared/cluster/volumes.ts";
 import { keyOf, recordedClaim } from "./decide.ts";
-import { formatPlace, type Inventory } from "./observe.ts";
+import { formatPlace, type Inventory, isStaticInSubvolume } from "./observe.ts";
 
 /**
  * A row of `jackdaw volumes`, and an item of its JSON. `name`, `parent` and `group` are absent if
@@ -38,7 +38,9 @@ export function volumeRows(
   const own = volumes.filter(
     (volume) => hasClusterId(volume, ids) || referred.has(volume.metadata.name),
   );
-  const rows = own.map(({ metadata: { name }, spec, status }): VolumeRow => {
+  const rows = own.map((volume): VolumeRow => {
+    const { metadata, spec, status } = volume;
+    const { name } = metadata;
     const found = referred.get(name);
     const type =
       isDriver(spec?.csi?.driver ?? "", "cephfs") || isDriver(spec?.csi?.driver ?? "", "nfs")
@@ -48,7 +50,9 @@ export function volumeRows(
     const { staticVolume, subvolumePath } = spec?.csi?.volumeAttributes ?? {};
     // a static volume may be any folder, and a read-only one may be a snapshot in another subvolume
     const isExpected =
-      staticVolume !== "true" && uuid !== undefined && subvolumePath?.includes(uuid) !== false;
+      staticVolume === "true"
+        ? isStaticInSubvolume(volume)
+        : uuid !== undefined && subvolumePath?.includes(uuid) !== false;
     const isMissing = found === undefined && isExpected && !unread.some((it) => it.type === type);
     return {
       claim: spec?.claimRef && keyOf(spec.claimRef),

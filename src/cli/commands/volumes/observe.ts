@@ -51,6 +51,11 @@ export interface Inventory {
   /** By the name of the PersistentVolume that refers to it. */
   readonly referred: ReadonlyMap<string, Located>;
   readonly orphans: readonly Orphan[];
+  /**
+   * Subvolumes that a driver has provisioned, and to which only static PersistentVolumes refer.
+   * They are in use, so they are no orphans, but the PersistentVolume of their first claim is gone.
+   */
+  readonly staticOnly: readonly Orphan[];
   /** Pools and file systems whose volumes are unknown, with Ceph's reason. */
   readonly unread: readonly (Pick<Located, "type" | "parent"> & { readonly why: string })[];
 }
@@ -65,13 +70,24 @@ export function subvolumeAt(path: string): Pick<Located, "group" | "name"> | und
   return name === undefined ? undefined : { group: folder === "_nogroup" ? "" : folder, name };
 }
 
+/**
+ * Whether a static volume mounts the present files of a subvolume, which are deleted with that
+ * subvolume. Snapshots outlast it, and the groups that begin with an underscore are Ceph's own.
+ */
+export function isStaticInSubvolume({ spec }: PersistentVolume): boolean {
+  const { staticVolume, rootPath = "" } = spec?.csi?.volumeAttributes ?? {};
+  const group = subvolumeAt(rootPath)?.group;
+  const isInSnapshot = rootPath.split("/").includes(".snap");
+  return staticVolume === "true" && group?.startsWith("_") === false && !isInSnapshot;
+}
+
 /** Whether images can be in a pool. An erasure coded one has only their data. */
 export const hasImages = ({ type, application_metadata }: PoolDetail): boolean =>
   type === 1 && "rbd" in application_metadata;
 
 /**
- * Lists all images and subvolumes, and reads those without a PersistentVolume. It leaves out the
- * trash, and the images that the driver keeps for snapshots and clones.
+ * Lists all images and subvolumes, and reads those without a PersistentVolume of their own. It
+ * leaves out the trash, and the images that the driver keeps for snapshots and clones.
  *
  * @throws CephError if the mons do not answer
  */
@@ -110,7 +126,8 @@ export async function observeVolumes(
   // orphan
   const volumes = await kube.list(PersistentVolume);
   const referred = matchVolumes(volumes, all, profiles);
-  const used = new Set(referred.values());
+  const staticOnly = referredOnlyByStatic(volumes, referred);
+  const used = new Set([...referred.values()].filter((it) => !staticOnly.includes(it)));
   const unusedIn = (type: Located["type"], parent: string) =>
     all.filter((it) => it.type === type && it.parent === parent && !used.has(it));
   const orphans: Orphan[][] = [];
@@ -134,7 +151,42 @@ export async function observeVolumes(
       ),
     );
   }
-  return { profiles, volumes, referred, orphans: orphans.flat(), unread };
+  const read = { profiles, volumes, referred, orphans: orphans.flat(), unread };
+  return setStaticApart(read, staticOnly);
+}
+
+/**
+ * Takes the subvolumes of static volumes out of the orphans, with which they were read. One that
+ * Ceph has not described is deleted: Ceph lists it only for its snapshots.
+ */
+function setStaticApart(read: Omit<Inventory, "staticOnly">, used: readonly Located[]): Inventory {
+  const isSame = (a: Located, b: Located) => a.type === b.type && formatPlace(a) === formatPlace(b);
+  const isUsed = (orphan: Orphan) => used.some((it) => isSame(it, orphan));
+  const described = read.orphans.filter(isUsed);
+  const deleted = used
+    .filter(
+      (it) => !read.unread.some(({ type, parent }) => type === it.type && parent === it.parent),
+    )
+    .filter((it) => !described.some((orphan) => isSame(it, orphan)));
+  return {
+    ...read,
+    referred: new Map([...read.referred].filter(([, it]) => !deleted.includes(it))),
+    orphans: read.orphans.filter((orphan) => !isUsed(orphan)),
+    staticOnly: described.filter(({ journal }) => "csi.volname" in journal),
+  };
+}
+
+/** The subvolumes that are named as the drivers name theirs, and that only static volumes mount. */
+function referredOnlyByStatic(
+  volumes: readonly Stored<PersistentVolume>[],
+  referred: Inventory["referred"],
+): Located[] {
+  const referring = Map.groupBy(volumes, ({ metadata }) => referred.get(metadata.name));
+  return [...referring].flatMap(([it, members]) =>
+    it?.type === "cephfs" && uuidIn(it.name) !== undefined && members.every(isStaticInSubvolume)
+      ? it
+      : [],
+  );
 }
 
 async function profilesOf(kube: StoredReader, namespace: string): Promise<Profile[]> {

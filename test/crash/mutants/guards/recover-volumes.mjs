@@ -42,6 +42,14 @@ export const mutants = [
       "else if (false)",
     ],
   ]),
+  ...inFile("decide", "static-volumes", [
+    [
+      "restored-volume-is-shared",
+      "a subvolume that a static volume uses is printed unasked, among those that a user may delete",
+      "world.staticOnly.includes(orphan) &&",
+      "false &&",
+    ],
+  ]),
   ...inFile("build", "volumes", [
     [
       "restored-volume-is-deleted",

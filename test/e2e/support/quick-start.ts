@@ -8,7 +8,7 @@ import { version } from "../../../src/version.ts";
 import { commandBlocks } from "../../support/command-blocks.ts";
 import { csiImages } from "./csi-images.ts";
 import { kernelNode } from "./kernel-node.ts";
-import { filledIn, useCephOfNodes } from "./reader.ts";
+import { filledIn, type Placeholders, useCephOfNodes } from "./reader.ts";
 import { testCluster } from "./test-cluster.ts";
 import type { UserFolder } from "./user-folder.ts";
 
@@ -20,16 +20,19 @@ const placeholders = {
 };
 const env = { KUBECONFIG: testCluster.kubeconfig, ...csiImages.gitVariables };
 
-/** A user who follows the page. Sections that offer a choice take the indexes of their blocks. */
+/**
+ * A user who follows the page, and gets the output that it shows. Sections that offer a choice take
+ * the indexes of their blocks. `own` names replace the page's in commands and output.
+ */
 export function followerOf(page: string, folder: () => Pick<UserFolder, "do">) {
-  return async (section: string, chosen?: readonly number[]) => {
+  return async (section: string, chosen?: readonly number[], own: Placeholders = {}) => {
     const all = commandBlocks(page).filter((block) => block.section === section);
     const blocks = all.filter((_, index) => chosen?.includes(index) ?? true);
     expect(blocks).not.toEqual([]);
     for (const { commands, printed = "" } of blocks) {
-      const script = `PATH=$PATH:'${testCluster.state}/bin'; exec 2>&1\n${filledIn(commands, placeholders)}`;
+      const script = `PATH=$PATH:'${testCluster.state}/bin'; exec 2>&1\n${filledIn(commands, { ...placeholders, ...own })}`;
       const output = await folder().do(script, { env, seconds: 900 });
-      for (const part of printed.split(/…|\n/)) expect(output).toContain(part);
+      for (const part of filledIn(printed, own).split(/…|\n/)) expect(output).toContain(part);
     }
   };
 }

@@ -13,6 +13,8 @@ interface Stop {
   readonly node: string | undefined;
   /** What the operator could have foreseen. */
   readonly obstacle: Unkindness | undefined;
+  /** Whether the API server has accepted its new Pod. A later refusal is not due to this stop. */
+  readonly wasAdmitted: boolean;
 }
 
 const typeOf = ({ metadata }: Deployment) => metadata.labels?.["ceph_daemon_type"] ?? "";
@@ -74,6 +76,7 @@ export function watchStops(life: Life): Watcher {
       generation: after.metadata.generation,
       node: podsOf(life, before)[0]?.spec?.nodeName,
       obstacle: foreseeable(life),
+      wasAdmitted: false,
     });
   }
 
@@ -88,7 +91,8 @@ export function watchStops(life: Life): Watcher {
       });
     },
     check: () => {
-      for (const { deployment, obstacle, node, at } of open()) {
+      for (const { deployment, ...stop } of open()) {
+        const { obstacle, node, at, wasAdmitted } = stop;
         const { name = "" } = deployment.metadata;
         // the scheduler may give a daemon that is not bound to a node any other
         const lacksImage = podsOf(life, deployment).some(
@@ -96,14 +100,16 @@ export function watchStops(life: Life): Watcher {
             spec?.nodeName === node &&
             status?.containerStatuses?.[0]?.state?.waiting?.reason === "ImagePullBackOff",
         );
-        const isKeptAway = obstacle !== undefined && (isRefused(deployment) || lacksImage);
+        const isKeptAway =
+          obstacle !== undefined && ((isRefused(deployment) && !wasAdmitted) || lacksImage);
         if (isKeptAway && obstacle === life.unkindness && life.now - at > 2 * minute)
           broken.push(
             `${name} was stopped, although its new Pod could not start (${obstacle.type})`,
           );
-        const hasNewPod = deployment.status?.observedGeneration === deployment.metadata.generation;
-        if (hasNewPod && deployment.status?.updatedReplicas && serves(life, deployment))
-          stops.delete(name);
+        const isObserved = deployment.status?.observedGeneration === deployment.metadata.generation;
+        if (!isObserved || !deployment.status?.updatedReplicas) continue;
+        if (serves(life, deployment)) stops.delete(name);
+        else stops.set(name, { ...stop, wasAdmitted: true });
       }
       if (broken.length > 0) throw new Error(broken[0]);
     },

@@ -81,6 +81,14 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     site: { ...site, osdsEach: 2 },
     deeds: [{ ...deed("quotaAppears"), which: 5 }],
   },
+  "a node that fails while its updated OSD uses the last quota": {
+    site: { ...site, osdsEach: 2, on: "claims" },
+    hardware: { ...hardware, osdBootMs: 4 * minute },
+    deeds: [
+      { ...deed("quotaAppears", 15 * minute, 6 * minute), which: 5 },
+      { ...deed("nodeFails"), which: 0 },
+    ],
+  },
   "a LimitRange that makes the mons' Pods invalid": {
     deeds: [{ ...deed("limitRangeAppears"), which: 0 }],
   },

@@ -41,6 +41,8 @@ describe(".ci/run", () => {
         --silent) ;;
         "$FAILS") echo "1 passed, 3 failed"; exit 2 ;;
         "$DIES") exit 2 ;;
+        test-rest) echo "2 passed, 0 failed, 5 skipped" ;;
+        mutants) echo "2 passed, 0 failed, 70 s" ;;
         *) echo "2 passed, 0 failed" ;;
       esac`,
     );
@@ -55,7 +57,8 @@ describe(".ci/run", () => {
       encoding: "utf8",
     });
     const calls = readFileSync(join(clone, "calls"), "utf8").split("\n").slice(0, -1);
-    return { status, calls, stderr, sum: stdout.trimEnd().split("\n").at(-1) };
+    const lines = stdout.trimEnd().split("\n");
+    return { status, calls, stderr, lines, sum: lines.at(-1) };
   }
   const isMake = (call: string) => call.startsWith("make ");
 
@@ -85,6 +88,21 @@ describe(".ci/run", () => {
       expect(run("", { DIES: target })).toMatchObject({ status: 1, sum: "10 passed, 1 failed" });
     },
   );
+
+  test("gives the time and the counts of each target before the sum", () => {
+    const { lines } = run("", { FAILS: "e2e", DIES: "crash" });
+
+    expect(lines.slice(-8).map((line) => line.replace(/\d+ min \d+ s/, "TIME"))).toEqual([
+      "make test took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
+      "make test-rest took TIME: 2 passed, 0 failed, 5 skipped, exit code 0",
+      "make test-python took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
+      "make mutants took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
+      "make e2e took TIME: 1 passed, 3 failed, 0 skipped, exit code 2",
+      "make crash took TIME: 0 passed, 1 failed, 0 skipped, exit code 2",
+      "the whole run took TIME",
+      "9 passed, 4 failed",
+    ]);
+  });
 
   test("runs the same in the jobs on GitHub as without an argument", () => {
     const jobs = partsOnGitHub.map((part) => run(part));

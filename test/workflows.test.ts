@@ -54,7 +54,7 @@ const hasActionlint = spawnSync("actionlint", ["-version"]).status === 0;
   expect({ status, said: stdout + stderr }).toEqual({ status: 0, said: "" });
 });
 
-test("each action is pinned to a commit", () => {
+test("each action is pinned to a commit, which is the same in all jobs", () => {
   const actions = jobs
     .flatMap((job) => [job, ...job.steps])
     .flatMap(({ uses }) => uses ?? [])
@@ -62,6 +62,9 @@ test("each action is pinned to a commit", () => {
 
   expect(actions).toContainEqual(expect.stringContaining("actions/checkout@"));
   expect(actions.filter((action) => !/@[0-9a-f]{40}$/.test(action))).toEqual([]);
+  // actionlint does not notice a mistyped commit, and the job would never start
+  const names = [...new Set(actions)].map((action) => action.replace(/@.*/, ""));
+  expect(names).toEqual([...new Set(names)]);
 });
 
 test("each image is pinned to a digest, or is a known exception", () => {

@@ -70,6 +70,9 @@ export async function unaskedExits(state: string): Promise<OperatorExit[]> {
  */
 function exitsIn({ containerd, events }: RuntimeLogs, killed: readonly string[]) {
   const log = containerd.replaceAll('\\"', '"');
+  // containerd follows Debian sid, and with other words in its log no exit would ever be found
+  if (log.includes(" returns container id ") && !log.includes("&ContainerMetadata{Name:"))
+    throw new Error("containerd logs new containers in an unknown form; adapt operator-exits.ts");
   const pods = new Map(
     [...log.matchAll(/Metadata\{Name:([^,]+),Uid.* returns sandbox id "(\w+)"/g)].map(
       ([, pod, id]) => [id, pod],

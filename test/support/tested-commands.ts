@@ -28,8 +28,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Start the upgrade": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/operate/upgrade-the-operator.md": {
-    "Upgrade with kubectl": "test/e2e/long/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
-    "Verify the upgrade": "test/e2e/long/update-operator.test.ts",
+    "Upgrade with kubectl": "test/e2e/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
+    "Verify the upgrade": "test/e2e/update-operator.test.ts",
   },
   "docs/operate/back-up.md": {
     "Back up every hour": "test/e2e/long/documented-commands.test.ts",

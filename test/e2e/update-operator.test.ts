@@ -2,31 +2,32 @@ import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import { version } from "../../../src/version.ts";
-import { withCheckout } from "../../releases/check-out.ts";
-import { releases } from "../../releases/releases.ts";
+import { version } from "../../src/version.ts";
+import { withCheckout } from "../releases/check-out.ts";
+import { releases } from "../releases/releases.ts";
 import {
   cephCluster,
   clusterName,
   deployToolbox,
   toolbox,
   waitForReady,
-} from "../support/ceph-cluster.ts";
-import { eventually } from "../support/eventually.ts";
-import { applyObjects, kubectl } from "../support/kubectl.ts";
-import { namespace, operator } from "../support/operator.ts";
-import { commandsOf, filledIn, Reader } from "../support/reader.ts";
-import { testCluster, top } from "../support/test-cluster.ts";
-import { commitWorkingTree } from "../support/user-folder.ts";
+} from "./support/ceph-cluster.ts";
+import { eventually } from "./support/eventually.ts";
+import { applyObjects, kubectl } from "./support/kubectl.ts";
+import { namespace, operator } from "./support/operator.ts";
+import { commandsOf, filledIn, Reader } from "./support/reader.ts";
+import { testCluster, top } from "./support/test-cluster.ts";
+import { commitWorkingTree } from "./support/user-folder.ts";
 
 /**
  * The test cluster has neither Docker nor a registry: its own tools build the image, and give it to
  * the nodes. The clones share the repository's packages, which make and npx would install again.
+ * Only today's script can load an image, because that of a release may not know today's runtime.
  */
 const standIns = `
 docker() {
   if [ "$1" = build ]; then test/cluster/operator-image "$PWD/image.tar" "$5"
-  else test/cluster/cluster load "$PWD/image.tar"; fi
+  else '${top}/test/cluster/cluster' load "$PWD/image.tar"; fi
 }
 make() { node tools/build.mjs; }
 npx() { node dist/main.mjs "\${@:3}"; }`;

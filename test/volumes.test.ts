@@ -29,6 +29,7 @@ const files: readonly (readonly [file: string, namespace: string])[] = [
     (file) => [`manifests/volumes/${file}`, "rook-ceph"] as const,
   ),
   ["manifests/snapshot-classes.yaml", "rook-ceph"],
+  ["manifests/group-snapshot-classes.yaml", "rook-ceph"],
   ["manifests/optional-classes/encrypted.yaml", "rook-ceph"],
   ["manifests/optional-classes/virtual-machines.yaml", "rook-ceph"],
   ["manifests/optional-classes/mirrored.yaml", "rook-ceph"],

@@ -14,6 +14,7 @@ from .claim_devices import absent_roles, claim_devices, view_names
 from .devices import WANTED, Device, GiB, Refused, label, log, signature
 from .gate import Evidence, encrypt, wipe, writing
 from .luks import close, header_of, opens, unlock
+from .multipath import refuse_single_path
 from .new_osd import SPEC, attempt, begin, create_store, fitted, has_remains, has_run, make_key, new_osd, secrets_of
 from .partitions import MINIMUM
 from .passphrases import entry_name, passphrase_of_claim
@@ -35,6 +36,7 @@ def content_of(name: str, device: Device, views: dict[str, Device], passphrase: 
         device = views[name] = unlock(device, view_names()[name], passphrase)
     own = label(device.path)
     if own is None:
+        refuse_single_path(device)
         found = signature(device.path)
         if found:
             raise Refused(*found)

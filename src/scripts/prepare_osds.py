@@ -20,6 +20,7 @@ from .gate import Evidence, Unproven, unless_held, wipe, writing
 from .hidden_data import refuse_hidden_data
 from .lvm import Lvm
 from .lvm_osds import add_osds, clear_unfinished, finished_osds, missing_osds, remove_foreign
+from .multipath import is_covered, multipath_device_of, refuse_single_path
 from .new_osd import UUID_TOLD, attempt, begin, create_store, fitted, make_key, new_osd, secrets_of, taking
 from .partitions import (
     MINIMUM, divider_of, is_part_of, is_whole_disk, partitions_of, remove_table, share_of, wait_for_udev, write_table,
@@ -73,16 +74,6 @@ def mount_above(device: Device, mounted: dict) -> str:
     return min(filter(None, folders), default="")
 
 
-def held_by(device):
-    """A code and its argument for a device that other devices use, or None."""
-    holders = device.holders()
-    for name in holders:
-        folder = "%s/holders/%s/dm/" % (device.sys, name)
-        if read(folder + "uuid").startswith("mpath-"):
-            return "path", "/dev/mapper/" + read(folder + "name")
-    return ("held", ", ".join(holders[:4])) if holders else None
-
-
 def check_table(partition):
     """The kernel's partitions may outlive their table, and a disk that is used as a whole may seem to have partitions: raises Refused for both."""
     disk = os.path.basename(os.path.dirname(partition.sys)).replace("!", "/")
@@ -96,14 +87,13 @@ def inspect(device, mounted, asked_by_name, least=MINIMUM):
     kind = device.kind()
     if device.is_served():
         raise Refused("type", kind)
-    # its content belongs to the upper device: the label of an OSD on a multipath device is visible on each path
-    held = held_by(device)
-    own = None if held else label(device.path)
+    own = None if is_covered(device) else label(device.path)
     # before all refusals whose remedy is to wipe the device
     if own is None or own.get("ceph_fsid") != WANTED["fsid"]:
         refuse_pod_volume(device)
-    if held:
-        raise Refused(*held)
+        refuse_single_path(device)
+    if device.holders():
+        raise Refused("held", ", ".join(device.holders()[:4]))
     if own is not None:
         if own.get("ceph_fsid") == WANTED["fsid"]:
             if own.get("osdspec_affinity") == CLAIM_MARK:
@@ -305,8 +295,9 @@ class Findings:
         return why
 
     def is_below(self, folder):
-        over = entries(folder + "/holders")
-        return any(name in self.names or self.is_below(os.path.realpath("%s/holders/%s" % (folder, name))) for name in over)
+        holders = [os.path.realpath("%s/holders/%s" % (folder, name)) for name in entries(folder + "/holders")]
+        over = filter(None, holders or [multipath_device_of(folder)])
+        return any(os.path.basename(each) in self.names or self.is_below(each) for each in over)
 
 
 def osd_on(device, own):
@@ -343,7 +334,7 @@ def examine_all(chosen, by_name):
         return examined([(disk, entry)]) if remove_table(disk, owner, request_to_wipe(owner)) else None
 
     found = examined(chosen)
-    for disk, entry, _, _ in [each for each in found if each[3] and each[3][0] in ("partitions", "partitionTable")]:
+    for disk, entry, _, _ in [each for each in found if each[3] and each[3][0] in ("partitions", "partitionTable", "unjoinedPath")]:
         rows, why = attempt("unmade", lambda: inside(disk, entry))
         if rows or why:
             found = [each for each in found if each[0] is not disk and not (rows and is_part_of(each[0], disk))]
@@ -390,7 +381,7 @@ def use(device, entry, by_name, cluster, findings, volumes):
                     log("dividing", device.path, "into", count, "partitions")
                     write_table(disk, count)
         except Unproven:
-            # another path to the same disk has become an OSD meanwhile
+            # another name of the same disk, which no WWID gives away, has become an OSD meanwhile
             osd = osd_on(device, inspect(device, mounts(), by_name))
             if not osd:
                 raise
@@ -517,7 +508,7 @@ def main():
             empty.append((device, entry))
     # existing OSDs stay in the cluster, whatever the spec selects now
     seen = {device.number for device, *_ in chosen if not isinstance(device, str)}
-    others = [device for device in devices() if device.number not in seen and not device.is_served() and not device.holders()]
+    others = [device for device in devices() if device.number not in seen and not device.is_served() and not is_covered(device)]
     others = [device for device in others if volumes.may_be_raw(device)]
     unread = {}
     for device, own in zip(others, labels(others, unread)):

@@ -32,6 +32,7 @@ describe("a Python program", () => {
         "hidden_data",
         "lvm",
         "lvm_osds",
+        "multipath",
         "new_osd",
         "partitions",
         "pod_volumes",
@@ -89,9 +90,9 @@ describe("a Python program", () => {
   });
 
   test.each(modules)(
-    "%s takes at most 104 of the 128 KiB that Linux allows for an argument",
+    "%s takes at most 108 of the 128 KiB that Linux allows for an argument",
     (main) => {
-      expect(Buffer.byteLength(pythonProgram(main, ownModules))).toBeLessThan(104 * 1024);
+      expect(Buffer.byteLength(pythonProgram(main, ownModules))).toBeLessThan(108 * 1024);
     },
   );
 

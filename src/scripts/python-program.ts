@@ -13,6 +13,7 @@ import loader from "./loader.py";
 import luks from "./luks.py";
 import lvm from "./lvm.py";
 import lvmOsds from "./lvm_osds.py";
+import multipath from "./multipath.py";
 import newOsd from "./new_osd.py";
 import nfsObjects from "./nfs_objects.py";
 import partitions from "./partitions.py";
@@ -45,6 +46,7 @@ const modules = {
   luks,
   lvm,
   lvm_osds: lvmOsds,
+  multipath,
   new_osd: newOsd,
   nfs_objects: nfsObjects,
   partitions,

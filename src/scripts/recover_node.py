@@ -43,6 +43,7 @@ from .mon_stores import (
     tool,
     write_keyring,
 )
+from .multipath import is_covered
 from .program import CLAIM_MARK, GivesUp, Json
 
 DATA = "/data-dir"
@@ -169,7 +170,7 @@ def osd_labels() -> list[Json]:
     if CLAIM:
         present = [readable(device) for device in claimed_devices().values()]
         return [{**own, "path": device.path, "kind": "claim"} for device, own in zip(present, labels(present)) if own]
-    present = [device for device in devices() if not device.is_served() and not device.holders()]
+    present = [device for device in devices() if not device.is_served() and not is_covered(device)]
     labelled = zip(present, labels(present))
     found = [{**own, "path": device.path, "kind": device.kind(), "serial": device.serial()} for device, own in labelled if own]
     return [own for own in found if own.get("osdspec_affinity") != CLAIM_MARK]

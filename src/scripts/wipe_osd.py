@@ -72,6 +72,12 @@ def has_label(device: Device) -> bool:
     return bool(uuids_at(device, [0]) == {UUID})
 
 
+def wipe_labelled(device: Device, is_marked: bool) -> None:
+    # the label is gone if the device is another path to a disk that has just been wiped
+    with suppress(Unproven):
+        wipe_device(device, partial(has_label, device), is_marked)
+
+
 def wipe_volume(lvm: Lvm, volume: Volume) -> None:
     """The space on a metadata device stays in its group, for the next OSD. A disk with other OSDs keeps the retired volume, as its mark."""
     group, has_data = volume.group, is_block(volume)
@@ -152,7 +158,7 @@ def main() -> None:
     free = [device for device in devices() if not device.is_served() and not device.holders()]
     for device, own in zip(free, labels(free)):
         if own and own.get("osd_uuid") == UUID:
-            unless_broken(device.shown, partial(wipe_device, device, partial(has_label, device), "whoami" in own))
+            unless_broken(device.shown, partial(wipe_labelled, device, "whoami" in own))
     answer(json.dumps({"wiped": wiped, "left": left}))
 
 

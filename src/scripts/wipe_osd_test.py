@@ -35,6 +35,13 @@ class JobOnANode(WipeTest):
         self.assert_wiped(disk)
         self.assertEqual(json.loads(self.answer()), {"wiped": ["disk"], "left": []})
 
+    def test_does_not_report_the_second_path_of_its_disk_as_left(self) -> None:
+        disk, second_path = self.new_osd_disk(), self.new_disk()
+        second_path.path = disk.path
+        main()
+        self.assert_wiped(disk)
+        self.assertEqual(json.loads(self.answer()), {"wiped": ["disk"], "left": []})
+
     def test_spares_the_disk_of_another_osd(self) -> None:
         disk = self.new_osd_disk(OTHER_UUID)
         main()

@@ -37,6 +37,7 @@ const obstacles: Readonly<Record<string, readonly string[]>> = {
   pv: ["signature", "LVM2_member"],
   crypt: ["type", "crypt"],
   path: ["path", "/dev/mapper/mpathb"],
+  unjoined: ["unjoinedPath", "sdd"],
   rbd: ["type", "rbd"],
   stray: ["stray", "sdb", "ceph_bluestore"],
   silent: ["silent", "30"],

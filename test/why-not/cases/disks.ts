@@ -143,6 +143,16 @@ export const diskCases: readonly WhyNotCase[] = [
   ),
   disk(
     {
+      cause: "one of several paths to a disk that has no multipath device",
+      reason: "DevicesRefused",
+      message:
+        "<node> <device> is one of several paths to a disk (same WWID as <other paths>), and no multipath device joins them; do not wipe it; set up multipathd on the node, and use the multipath device",
+    },
+    "sdc=!unjoined",
+    { "other paths": "sdd" },
+  ),
+  disk(
+    {
       cause: "a partition whose disk has no partition table, such as one in use as a whole",
       reason: "DevicesRefused",
       message:

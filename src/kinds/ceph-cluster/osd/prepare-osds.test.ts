@@ -54,11 +54,13 @@ const ours = (id: number) => ({
   label: { ceph_fsid: fsid, whoami: String(id), osd_uuid: `aaaaaa${id}-0000` },
 });
 const table = { signature: ["partitionTable", "gpt"] };
-const paths: readonly RecordedDevice[] = [
-  { name: "sdb" },
-  { name: "sdc" },
-  { name: "dm-0", over: ["sdb", "sdc"], dm: { name: "mpathb", uuid: "mpath-3600" } },
+const wwid = "naa.60014050123456789abcdef000000000";
+const unjoinedPaths: readonly RecordedDevice[] = [
+  { name: "sdb", wwid },
+  { name: "sdc", wwid },
 ];
+const dm = { name: "mpathb", uuid: "mpath-360014050123456789abcdef000000000" };
+const paths = [...unjoinedPaths, { name: "dm-0", over: ["sdb", "sdc"], dm }];
 
 describe("the script that prepares OSDs, on recorded devices", () => {
   withPython("never opens a device of a storage service, nor a device on top of one", () => {
@@ -148,6 +150,43 @@ describe("the script that prepares OSDs, on recorded devices", () => {
     },
   );
 
+  withPython("refuses both paths of a disk without a multipath device, whatever they show", () => {
+    const refused = [
+      { device: "/dev/sdb", refusal: { code: "unjoinedPath", others: "sdc" } },
+      { device: "/dev/sdc", refusal: { code: "unjoinedPath", others: "sdb" } },
+    ];
+    expect(look(unjoinedPaths, { useAllDevices: true }).findings).toMatchObject({
+      osds: [],
+      refused,
+    });
+
+    // LVM ignores such paths, so an encrypted OSD on them looks like any physical volume
+    const ofLvm = { signature: ["signature", "LVM2_member"] };
+    expect(
+      look(unjoinedPaths, { useAllDevices: true }, { sdb: ofLvm, sdc: ofLvm }).findings,
+    ).toMatchObject({ osds: [], refused });
+  });
+
+  withPython("keeps an existing OSD on a disk without a multipath device", () => {
+    const on = { sdb: ours(4), sdc: ours(4) };
+
+    expect(look(unjoinedPaths, { devices: [{ name: "sdc" }] }, on).findings).toMatchObject({
+      osds: [{ id: 4, device: "/dev/sdc" }],
+      refused: [],
+    });
+  });
+
+  withPython("does not take a path that multipathd has not added yet for a copy of an OSD", () => {
+    const devices = [...unjoinedPaths, { name: "dm-0", over: ["sdb"], dm }];
+    const on = { sdb: ours(4), sdc: ours(4), "dm-0": ours(4) };
+
+    for (const asked of [{ useAllDevices: true }, { devices: [{ name: "/dev/mapper/mpathb" }] }])
+      expect(look(devices, asked, on).findings).toMatchObject({
+        osds: [{ id: 4, device: "/dev/mapper/mpathb" }],
+        refused: [],
+      });
+  });
+
   withPython("creates an OSD on an md array, and none on its members", () => {
     const array = [{ name: "sdb" }, { name: "sdc" }, { name: "md127", over: ["sdb", "sdc"] }];
     expect(look(array, { deviceFilter: "." }).findings).toMatchObject({
@@ -172,7 +211,7 @@ describe("the script that prepares OSDs, on recorded devices", () => {
     expect(findings?.osds.map(({ device }) => device)).toEqual(["/dev/sdb", "/dev/sdd"]);
   });
 
-  withPython("makes one OSD of a disk that has two names without a multipath device", () => {
+  withPython("makes one OSD of a disk that has two names and no WWID", () => {
     const disks = [{ name: "sdb" }, { name: "sdc" }];
     const { findings } = look(disks, { useAllDevices: true }, { namesOfOneDisk: ["sdb", "sdc"] });
 
@@ -407,8 +446,9 @@ describe("the script that prepares OSDs, on recorded devices", () => {
       const at = (up: number, [sdb, sdc]: readonly [string, string], on: On = { sdb: ours(1) }) =>
         look(
           [
-            { name: "sdb", wwid: sdb },
-            { name: "sdc", wwid: sdc },
+            // on another bus, one WWID would be enough to refuse both as paths
+            { name: "sdb", wwid: sdb, bus: "ata1" },
+            { name: "sdc", wwid: sdc, bus: "ata2" },
           ],
           { devices: [{ name: "sdc" }] },
           { ...on, sdc: { copies: [uuid] }, known: [{ osd: 1, uuid, up, up_from: 9 }], osds: [1] },

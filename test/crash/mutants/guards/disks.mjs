@@ -43,6 +43,47 @@ export const mutants = [
   ...inFile("src/scripts/prepare_osds.py", "src/scripts/unittest.test.ts", [
     ["pod-volume-loses-lvm", "keeps the logical volumes", " and not pod_volume_on(device)", ""],
   ]),
+  ...inFile("src/scripts/multipath.py", "src/scripts/unittest.test.ts", [
+    ["path-without-multipathd", "while no multipath device exists", "if others:", "if False:"],
+    [
+      "path-not-added-yet",
+      "before multipathd has added it",
+      "path in paths_of(folder)",
+      "path in [folder]",
+    ],
+    ["path-that-udev-reserves", "udev reserves it", "DEVICE_PATH=1", "DEVICE_PATH=9"],
+    [
+      "path-by-its-partition",
+      "is refused with its partitions",
+      "if device.is_partition()",
+      "if False",
+    ],
+  ]),
+  ...inFile("src/scripts/prepare_osds.py", "src/scripts/unittest.test.ts", [
+    [
+      "path-is-wiped",
+      "single path keeps the osd of another cluster",
+      "refuse_single_path(device)",
+      "pass",
+    ],
+    ["path-loses-its-osds", "is found on a divided disk", ', "unjoinedPath")', ")"],
+  ]),
+  ...inFile("src/scripts/prepare_claim.py", "src/scripts/unittest.test.ts", [
+    [
+      "path-of-a-claim",
+      "gets no osd as the volume of a claim",
+      "refuse_single_path(device)",
+      "pass",
+    ],
+  ]),
+  ...inFile("src/scripts/multipath.py", "src/kinds/ceph-cluster/osd/prepare-osds.test.ts", [
+    [
+      "path-counts-as-a-copy",
+      "has not added yet",
+      " or multipath_device_of(device.sys) is not None",
+      "",
+    ],
+  ]),
   ...inFile("src/scripts/partitions.py", "src/scripts/unittest.test.ts", [
     ["pod-volume-loses-table", "keeps a partition table", "pod_volume_on(disk) is None", "True"],
   ]),

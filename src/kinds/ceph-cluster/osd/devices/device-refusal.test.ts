@@ -7,6 +7,7 @@ const scripts = [
   "devices",
   "gate",
   "hidden_data",
+  "multipath",
   "pod_volumes",
   "program",
   "lvm_osds",

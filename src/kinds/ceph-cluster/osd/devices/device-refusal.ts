@@ -26,6 +26,7 @@ export const refusalCodes = {
   partitions: ["names"],
   held: ["holders"],
   path: ["device"],
+  unjoinedPath: ["others"],
   stray: ["disk", "found"],
   silent: ["seconds"],
   ambivalent: ["words"],
@@ -440,6 +441,12 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
       return {
         what: `is used by a Pod, through the raw block volume ${refusal.volume}`,
         help: "keep it, and select only other devices in spec.storage: without its Pod, it may look empty",
+        isOwn: true,
+      };
+    case "unjoinedPath":
+      return {
+        what: `is one of several paths to a disk (same WWID as ${refusal.others}), and no multipath device joins them`,
+        help: "do not wipe it; set up multipathd on the node, and use the multipath device",
         isOwn: true,
       };
     case "swap":

@@ -155,6 +155,19 @@ export interface OsdMetadata {
   readonly device_ids?: string;
 }
 
+/**
+ * The `VENDOR_MODEL_SERIAL` of some of an OSD's disks, given by the kernel's names with commas. Ceph
+ * lists each path of a multipath device as a disk, so each id is returned only once.
+ */
+export function deviceIdsOf(report: OsdMetadata | undefined, names = ""): string[] {
+  const ids = new Map(
+    (report?.device_ids ?? "")
+      .split(",")
+      .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
+  );
+  return [...new Set(names.split(",").flatMap((name) => ids.get(name) || []))];
+}
+
 export function osdMetadata(ceph: Ceph): Promise<readonly OsdMetadata[]> {
   return ceph.command({ prefix: "osd metadata" });
 }

@@ -126,6 +126,17 @@ test("latency and wear have a dash where they are unknown, and make a problem wh
   expect(usedDisks(world).map(hasProblem)).toEqual([false, true, true, false, true]);
 });
 
+test("a disk with two paths has both names, and its serial number once", () => {
+  const id = "LIO-ORG_FILEIO_0123456789abcde0";
+  const world = {
+    deployments: [],
+    dump: { osds: [{ osd: 0, up: 1, in: 1, state: [] }] },
+    metadata: [{ id: 0, bluestore_bdev_devices: "sda,sdb", device_ids: `sda=${id},sdb=${id}` }],
+  } as unknown as DiskWorld;
+
+  expect(usedDisks(world)).toMatchObject([{ device: "sda,sdb", deviceId: id }]);
+});
+
 test("a worn metadata device has a column of its own, and is a problem of its OSD", () => {
   const report = {
     bluestore_bdev_devices: "sdb",

@@ -1,5 +1,5 @@
 import { type SmartVerdict, wearPercentOf } from "../../../ceph/commands/devices.ts";
-import type { OsdMapEntry, OsdMetadata } from "../../../ceph/commands/osd.ts";
+import { deviceIdsOf, type OsdMapEntry } from "../../../ceph/commands/osd.ts";
 import { visible } from "../../../ceph/quote.ts";
 import { nodeLabel } from "../../../daemons/labels.ts";
 import {
@@ -126,16 +126,6 @@ export function usedDisks({
     };
   });
   return disks.sort((a, b) => byName(a.node ?? "", b.node ?? "") || a.osd - b.osd);
-}
-
-/** `names` are the kernel's names of some of the OSD's disks, with commas. */
-function deviceIdsOf(report: OsdMetadata | undefined, names = ""): string[] {
-  const ids = new Map(
-    (report?.device_ids ?? "")
-      .split(",")
-      .map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)]),
-  );
-  return names.split(",").flatMap((name) => ids.get(name) || []);
 }
 
 function stateOf(entry: OsdMapEntry | undefined): string[] {

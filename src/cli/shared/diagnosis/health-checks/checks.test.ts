@@ -135,23 +135,22 @@ describe("a health check in the status", () => {
     expect(screen(status)).toContain("\nDetails   - osd.2 observed");
   });
 
-  test("names the disk that an OSD has now, with its serial number", async () => {
+  test.each([
+    ["sdf", "nvme0n1=FAST_1,sdf=ACME_X_123", /, disk \/dev\/sdf \(ACME_X_123\)$/],
+    ["sdf,sdg", "sdf=ACME_X_123,sdg=ACME_X_123", /, disk \/dev\/sdf,\/dev\/sdg \(ACME_X_123\)$/],
+  ])("names the disk that an OSD has now, with its serial number: %s", async (names, ids, said) => {
     const { world, look } = await statusScene();
     world.ceph.setHealth("OSD_TOO_MANY_REPAIRS", {
       severity: "HEALTH_WARN",
       message: "",
       detail: ["osd.2 had 11 reads repaired"],
     });
-    const metadata = {
-      id: 2,
-      bluestore_bdev_devices: "sdf",
-      device_ids: "nvme0n1=FAST_1,sdf=ACME_X_123",
-    };
+    const metadata = { id: 2, bluestore_bdev_devices: names, device_ids: ids };
     world.ceph.surround((asked, run) =>
       asked.prefix === "osd metadata" && "id" in asked ? metadata : run(),
     );
 
-    expect((await look()).problems[0]?.evidence[1]).toMatch(/, disk \/dev\/sdf \(ACME_X_123\)$/);
+    expect((await look()).problems[0]?.evidence[1]).toMatch(said);
   });
 
   test("is shown with its detail if it is unknown, and without it if that question fails", async () => {

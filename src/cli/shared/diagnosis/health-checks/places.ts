@@ -1,6 +1,6 @@
 // Where the daemons and PGs that Ceph names are in Kubernetes.
 
-import type { OsdMetadata } from "../../../../ceph/commands/osd.ts";
+import { deviceIdsOf, type OsdMetadata } from "../../../../ceph/commands/osd.ts";
 import type { PoolDetail } from "../../../../ceph/commands/pool.ts";
 import { visible } from "../../../../ceph/quote.ts";
 import { currentPod } from "../../../../daemons/daemon-view.ts";
@@ -122,10 +122,10 @@ export function formatStorage(around: Surroundings, daemon: Mentioned): string |
   return formatReportedDisk(reportOf(around, daemon)) ?? `disk ${osd.device}`;
 }
 
-/** `disk /dev/sdb (MODEL_SERIAL)`; undefined if the OSD has not reported its disk. */
+/** `disk /dev/sdb (MODEL_SERIAL)`, with all paths; undefined if the OSD has not reported its disk. */
 export function formatReportedDisk(report: OsdMetadata | undefined): string | undefined {
-  const { bluestore_bdev_devices: name, device_ids: ids = "" } = report ?? {};
-  if (!name) return undefined;
-  const serial = ids.split(",").find((each) => each.startsWith(`${name}=`));
-  return `disk /dev/${name}${serial === undefined ? "" : ` (${serial.slice(name.length + 1)})`}`;
+  const names = report?.bluestore_bdev_devices;
+  if (!names) return undefined;
+  const ids = deviceIdsOf(report, names).join(",");
+  return `disk /dev/${names.replaceAll(",", ",/dev/")}${ids === "" ? "" : ` (${ids})`}`;
 }

@@ -57,6 +57,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/disks/add.md": {
     "Add a disk": "test/e2e/long/task-pages.test.ts",
   },
+  "docs/disks/multipath.md": { "Verify the OSD": "test/e2e/kernel/multipath.test.ts" },
   "docs/disks/replace.md": {
     "Replace a disk": "test/e2e/kernel/logical-volumes.test.ts",
     "Verify the replacement": "test/e2e/long/task-pages.test.ts",
@@ -193,7 +194,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
   "docs/storage/group-snapshots.md": {
     "Before you begin": "test/e2e/csi/shares-and-groups.test.ts",
     "Enable group snapshots in the snapshot-controller": "test/e2e/csi/shares-and-groups.test.ts",
-    "Enable group snapshots in the driver, with manifests": "test/e2e/csi/shares-and-groups.test.ts",
+    "Enable group snapshots in the driver, with manifests":
+      "test/e2e/csi/shares-and-groups.test.ts",
     "Enable group snapshots in the driver, with Helm": "test/e2e/csi/shares-and-groups.test.ts",
     "Prepare RBD volumes": "test/e2e/csi/shares-and-groups.test.ts",
     "Take a group snapshot": "test/e2e/csi/shares-and-groups.test.ts",

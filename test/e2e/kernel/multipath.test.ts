@@ -117,9 +117,8 @@ describe("a disk with two paths", () => {
     await writeKeepsakes();
 
     const listed = await reader.follow(page, "Verify the OSD", { node2: kernelNode.name });
-    console.log(listed, await kernelNode.run("multipath -ll; lsblk"));
-    expect(listed).toMatch(/ sda,sdb +0 .* up /);
-    expect(listed).toMatch(/ sdc,sdd +1 .* up /);
+    expect(listed).toMatch(/ sda,sdb +0 .* up +LIO-ORG_FILEIO_0123456789abcde0 /);
+    expect(listed).toMatch(/ sdc,sdd +1 .* up +LIO-ORG_FILEIO_0123456789abcde1 /);
     expect(await osdMap()).toHaveLength(2);
     expect(await showsKeepsake(linkOf(plain))).toBe(true);
     expect(await showsKeepsake(linkOf(encrypted))).toBe(false);
@@ -161,7 +160,6 @@ describe("a disk with two paths", () => {
         ),
       slowly,
     );
-    console.log(await clusterFindings(), await reader.do("jackdaw disks"));
     expect((await osdMap()).map(({ uuid }) => uuid)).toEqual(before.map(({ uuid }) => uuid));
   });
 
@@ -179,6 +177,8 @@ describe("a disk with two paths", () => {
   test("is wiped when its OSD is replaced, and gets one new OSD", async () => {
     const [before] = await deployedOsds();
     const [annotate = ""] = commandsOf("docs/disks/replace.md", "Replace a disk");
+    // without a client, the two idle OSDs may not learn of the new map for many minutes
+    await startClientLoad("kept", undefined, 0.5);
     await reader.do(annotate.replaceAll("osd-1", `osd-${plain}`));
     await untilStatusSays(`${linkOf(plain)} is the wiped disk of OSD ${plain}`);
 
@@ -186,6 +186,7 @@ describe("a disk with two paths", () => {
     await scanAgain();
     await readyWith(2, ({ uuid }) => uuid !== before?.uuid);
 
+    expect(await endClientLoad()).toMatchObject({ bad: [] });
     await expectOsdsOnBothPaths();
     await expectKeepsakes();
   });

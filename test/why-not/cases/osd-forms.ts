@@ -1,5 +1,6 @@
 import type { CephClusterSpec } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
-import { Deployment, Pod, Secret } from "../../../src/kube/kinds.ts";
+import { Deployment, Node, Pod, Secret } from "../../../src/kube/kinds.ts";
+import type { DiskContent } from "../../../src/simceph/pods/sim-disks.ts";
 import type { CrashWorld } from "../../crash/crash-world.ts";
 import { editObject, setClusterSpec, withMetadata } from "../../crash/user-acts.ts";
 import { withSet } from "../../support/osd-world.ts";
@@ -48,6 +49,10 @@ function setPassphrase(
 
 const annotate = (world: CrashWorld, annotations: Record<string, string>) =>
   editObject(world, Deployment, "rook-ceph-osd-1", (osd) => withMetadata(osd, { annotations }));
+
+function writeOnDisks({ user, sim }: CrashWorld, content: DiskContent): void {
+  for (const node of user.list(Node)) for (const disk of sim.disks.on(node)) disk.content = content;
+}
 
 /** Causes in metadata devices, passphrases and replacements. */
 export const osdFormCases: readonly WhyNotCase[] = [
@@ -103,5 +108,20 @@ export const osdFormCases: readonly WhyNotCase[] = [
       return () => annotate(world, {});
     },
     values: { osd: "osd.1", count: "1", pool: ".mgr" },
+  },
+  {
+    cause: "the disk of a removed or replaced OSD",
+    reason: "DevicesRefused",
+    message:
+      "<node> <device> is the wiped disk of OSD <id>; swap it, or erase its first 4 KiB (dd, or talosctl wipe disk) to use it again",
+    isThereBefore: true,
+    nodes: 1,
+    spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } },
+    plant: (world) => writeOnDisks(world, { type: "obstacle", why: ["retired", "1"] }),
+    cure: (world) => {
+      writeOnDisks(world, { type: "empty" });
+      lookAgain(world, "node1");
+    },
+    values: { node: "node1", device: "/dev/sdb", id: "1" },
   },
 ];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { version } from "../../src/version.ts";
-import { withCheckout } from "../releases/check-out.ts";
+import { hasCommit, withCheckout } from "../releases/check-out.ts";
 import { releases } from "../releases/releases.ts";
 import {
   cephCluster,
@@ -33,6 +33,8 @@ make() { node tools/build.mjs; }
 npx() { node dist/main.mjs "\${@:3}"; }`;
 const placeholders = { REGISTRY: "example.com", "jackdaw manifests": "jackdaw manifests --no-csi" };
 const last = releases.at(-1)?.commit ?? "no release";
+// a release waits for the run on GitHub, so there a missing history is a failure
+const testWithHistory = hasCommit(last) || process.env["GITHUB_ACTIONS"] ? test : test.skip;
 
 let reader: Reader;
 let folder: string;
@@ -73,35 +75,40 @@ afterAll(async () => {
   await testCluster.down();
 });
 
-test("the manual's update from the last release ends with the new operator, and the data in place", async () => {
-  const inToolbox = (script: string) => toolbox(["bash", "-eo", "pipefail", "-c", script]);
-  await inToolbox("head -c 8M /dev/urandom >/tmp/data; rbd import /tmp/data blocks/image");
-  const clone = join(folder, "clone");
-  await commitWorkingTree(clone);
-  await symlink(join(top, "node_modules"), join(clone, "node_modules"));
-  const commit = (await typeIn(clone, "git rev-parse --short=12 HEAD")).trim();
-  const page = "docs/operate/upgrade-the-operator.md";
-  const [build = "", apply = ""] = commandsOf(page, "Upgrade with kubectl");
-  const [check = ""] = commandsOf(page, "Verify the upgrade");
-  // as in a user's shell, since the exit code of `status` is about the cluster
-  const checked = () => typeIn(clone, `set +o pipefail\n${check}`);
-  await typeIn(clone, "make build");
-  expect(await checked()).not.toContain(commit);
+testWithHistory(
+  "the manual's update from the last release ends with the new operator, and the data in place",
+  async () => {
+    const inToolbox = (script: string) => toolbox(["bash", "-eo", "pipefail", "-c", script]);
+    await inToolbox("head -c 8M /dev/urandom >/tmp/data; rbd import /tmp/data blocks/image");
+    const clone = join(folder, "clone");
+    await commitWorkingTree(clone);
+    await symlink(join(top, "node_modules"), join(clone, "node_modules"));
+    const commit = (await typeIn(clone, "git rev-parse --short=12 HEAD")).trim();
+    const page = "docs/operate/upgrade-the-operator.md";
+    const [build = "", apply = ""] = commandsOf(page, "Upgrade with kubectl");
+    const [check = ""] = commandsOf(page, "Verify the upgrade");
+    // as in a user's shell, since the exit code of `status` is about the cluster
+    const checked = () => typeIn(clone, `set +o pipefail\n${check}`);
+    await typeIn(clone, "make build");
+    expect(await checked()).not.toContain(commit);
 
-  await typeIn(clone, build + apply);
+    await typeIn(clone, build + apply);
 
-  await eventually(
-    "the new operator works",
-    async () => expect(await checked()).toContain(`Jackdaw ${version}, running, commit ${commit}`),
-    { seconds: 120 },
-  );
-  expect((await operator.pod()).spec?.containers[0]?.image).toBe(
-    `example.com/jackdaw:${version}-${commit}`,
-  );
-  // the former operator has left the cluster Ready, so only a new generation shows this one's work
-  const patch = { spec: { cephConfig: { global: { mon_max_pg_per_osd: "301" } } } };
-  const cluster = ["-n", namespace, "cephcluster", clusterName];
-  await kubectl(["patch", ...cluster, "--type=merge", "-p", JSON.stringify(patch)]);
-  await waitForReady(300);
-  await inToolbox("rbd export --no-progress blocks/image - | cmp - /tmp/data");
-}, 900_000);
+    await eventually(
+      "the new operator works",
+      async () =>
+        expect(await checked()).toContain(`Jackdaw ${version}, running, commit ${commit}`),
+      { seconds: 120 },
+    );
+    expect((await operator.pod()).spec?.containers[0]?.image).toBe(
+      `example.com/jackdaw:${version}-${commit}`,
+    );
+    // the former operator has left the cluster Ready, so only a new generation shows this one's work
+    const patch = { spec: { cephConfig: { global: { mon_max_pg_per_osd: "301" } } } };
+    const cluster = ["-n", namespace, "cephcluster", clusterName];
+    await kubectl(["patch", ...cluster, "--type=merge", "-p", JSON.stringify(patch)]);
+    await waitForReady(300);
+    await inToolbox("rbd export --no-progress blocks/image - | cmp - /tmp/data");
+  },
+  900_000,
+);

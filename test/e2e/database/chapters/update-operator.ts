@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect } from "@jest/globals";
 import type { Pod } from "../../../../src/kube/index.ts";
 import { withCheckout } from "../../../releases/check-out.ts";
+import { releases } from "../../../releases/releases.ts";
 import { apiRequests } from "../../support/audit.ts";
 import { clusterName, readCephCluster, waitForReady } from "../../support/ceph-cluster.ts";
 import { rest } from "../../support/eventually.ts";
@@ -15,8 +16,8 @@ import { run } from "../../support/run.ts";
 import { type Episode, expectNothingLost, expectUneventful, observe } from "../chapter.ts";
 import { daemonPods, installJackdaw, ownImage, startNodes, startWitnesses } from "../cluster.ts";
 
-/** 0.3.0. Its daemons have the same Pods as today's. */
-const release = "0ff0454b";
+/** The last release. Its daemons have the same Pods as today's. */
+const release = releases.at(-1)?.commit ?? "no release";
 
 /** Builds the release's image, and gives its tar. The reader gets its manifests in a subfolder. */
 function buildRelease(reader: Reader): Promise<string> {

@@ -20,3 +20,12 @@ Argo CD can, so `helm template` defers nothing.
 {{- $deferred := and $specs (include "common.knowsKinds" .) (not (and ($kinds.Has "csi.ceph.io/v1/Driver") ($kinds.Has "csi.ceph.io/v1/OperatorConfig"))) }}
 {{- merge (omit $place "root") (dict "specs" $specs "own" $owners.own "foreign" $foreign "deferred" (not (empty $deferred))) | toJson }}
 {{- end }}
+
+{{- /*
+An annotation that changes with the drivers' images, as YAML. ceph-csi-operator does not watch the ConfigMap of images; it reads it when it starts,
+and when a Driver changes. Helm, Flux and Argo CD apply ConfigMaps before Deployments and Drivers, so it then finds the new images.
+*/}}
+{{- define "operator.imagesAnnotation" }}
+{{- $images := (include "operator.csiImages" . | fromJson).images }}
+{{- dict "ceph.rook.io/csi-images" (values $images | sortAlpha | join "\n") | toYaml }}
+{{- end }}

@@ -22,5 +22,9 @@ data:
 {{- fail (printf "csi.drivers changes %s %s, which this release must adopt first. Upgrade it once with --reuse-values and no other values, then repeat this command." (dir $key) (base $key)) }}
 {{- end }}
 {{- end }}
+{{- /* This release cannot restart a ceph-csi-operator that it has not installed, so it changes its Drivers instead. */}}
+{{- if not .Values.csi.installCsiOperator }}
+{{- $_ := set $drivers "marks" (dict "annotations" (include "operator.imagesAnnotation" . | fromYaml)) }}
+{{- end }}
 {{- include "common.csiObjects" $drivers }}
 {{- end }}

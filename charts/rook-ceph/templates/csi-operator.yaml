@@ -57,6 +57,9 @@ spec:
     metadata:
       labels:
         {{- toYaml $podLabels | nindent 8 }}
+      {{- /* A new Pod updates all drivers, also those whose Drivers belong to another release. */}}
+      annotations:
+        {{- include "operator.imagesAnnotation" . | nindent 8 }}
     spec:
       serviceAccountName: {{ $name | quote }}
       {{- with $pullSecrets }}

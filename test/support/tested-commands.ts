@@ -31,6 +31,14 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Upgrade with kubectl": "test/e2e/update-operator.test.ts", // with the files: test/e2e/long/documented-commands.test.ts
     "Verify the upgrade": "test/e2e/update-operator.test.ts",
   },
+  "docs/operate/driver-images.md": {
+    "Change the image with Helm": "test/e2e/csi/driver-images.test.ts",
+    "Change the image with kubectl": "test/e2e/csi/driver-images.test.ts",
+    "Change the image with Kustomize": "test/e2e/csi/driver-images.test.ts",
+    "Edit the ConfigMap manually": "test/e2e/csi/driver-images.test.ts",
+    "Make ceph-csi-operator read the images": "test/e2e/csi/driver-images.test.ts",
+    "Check that the drivers have the new image": "test/e2e/csi/driver-images.test.ts",
+  },
   "docs/operate/back-up.md": {
     "Back up every hour": "test/e2e/long/documented-commands.test.ts",
     "Back up without the CLI": "test/e2e/long/documented-commands.test.ts",

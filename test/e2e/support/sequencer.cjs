@@ -11,6 +11,7 @@ const inARow = ["three-nodes", "drain", "filesystem"];
 const last = ["rights", "unused-rights"];
 const alone = [
   "chart-alerts",
+  "chart-driver-images",
   "chart-forms",
   "chart-objects",
   "chart-releases",

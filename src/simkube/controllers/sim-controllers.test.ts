@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
+import { cordon } from "../../../test/support/drain-node.ts";
 import {
   type Deployment,
   Deployment as DeploymentKind,
@@ -358,4 +359,18 @@ describe("the simulated controllers", () => {
       disruptionsAllowed: 0,
     });
   });
+});
+
+test("new controllers remove the taint of a node that was uncordoned before they began", async () => {
+  const taints = () => world.get(Node, { name: "node1" })?.spec?.taints;
+  cordon(world, "node1", true);
+  await clock.advance(1000);
+  controllers.stop();
+  cordon(world, "node1", false);
+  expect(taints()).toHaveLength(1);
+
+  controllers = createSimControllers({ store, clock, behaviour: () => plan });
+  await clock.advance(1000);
+
+  expect(taints()).toEqual([]);
 });

@@ -222,7 +222,8 @@ function onNode(
     power.watch(node, isOff(before));
   if (isThere && isOutOfService(node) && !isOutOfService(before)) power.empty(name);
   if (isThere && !isOutOfService(node) && isOutOfService(before)) power.readmit(name);
-  if (isThere && before?.spec?.unschedulable !== node.spec?.unschedulable)
+  // a saved world may have a node whose taint has not followed its cordon yet
+  if (isThere && (before === undefined || before.spec?.unschedulable !== node.spec?.unschedulable))
     agenda.mark(`cordon ${name}`, () => {
       const now = store.get(Node, { name });
       if (now !== undefined) tellCordon(store, now, clock.now());

@@ -24,9 +24,10 @@ const isRecorded = (life: Life, name: string) =>
  * Starts an application, and waits until it runs. Gives false if the node is not in service, before
  * or afterwards. The plugins of the odd nodes tolerate the taint.
  */
-function* startApplication(life: Life, name: string): Generator<number, boolean> {
+function* startApplication(life: Life, name: string): Generator<number | (() => boolean), boolean> {
   // its controller would try again until the webhook accepts Pods
-  while (life.unkindness?.named === refusingWebhook) yield 10 * minute;
+  const acceptsPods = () => life.unkindness?.named !== refusingWebhook;
+  if (!acceptsPods()) yield acceptsPods;
   if (!isInService(life, name) || isRecorded(life, name)) return false;
   declareAddresses(life.user);
   const hasPlugin =

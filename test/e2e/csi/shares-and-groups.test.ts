@@ -21,7 +21,8 @@ import { testCluster } from "../support/test-cluster.ts";
 
 const sharePage = "docs/storage/share-volumes.md";
 const groupPage = "docs/storage/group-snapshots.md";
-const slowly = { seconds: 90, everyMs: 3000 };
+/** The mgr pauses for a minute or more before it tries again to remove an image from the trash. */
+const slowly = { seconds: 200, everyMs: 3000 };
 let reader: Reader;
 
 const followShare = followerOf(sharePage, () => reader);

@@ -17,6 +17,9 @@ export interface QuotaLimit {
   readonly hard: string;
 }
 
+/** The resource by which a quota limits the number of ReplicaSets. */
+export const replicaSetCount = "count/replicasets.apps";
+
 /** A quantity as a number; 0 without one. */
 export const amountOf = (quantity = "0"): number => parseQuantity(quantity) ?? 0;
 
@@ -49,12 +52,23 @@ export function limitsOf({ metadata, status }: Stored<ResourceQuota>): QuotaLimi
   }));
 }
 
+/** A quota on CPU or memory also refuses a Pod that does not say how much it needs. */
+const isCpuOrMemory = (resource: string) => /^(requests\.|limits\.)?(cpu|memory)$/.test(resource);
+
+/** Whether a limit on this resource can refuse the Pod, or its ReplicaSet. */
+const canRefuse = (resource: string, pod: PodSpec | undefined) =>
+  resource === replicaSetCount || isCpuOrMemory(resource) || quotaUse(pod, resource) > 0;
+
 /**
- * Whether a quota has a new or lower limit that the quota controller has not put into effect yet.
- * The API server enforces only the status, so a dry run passes although a later Pod may not.
+ * Whether a quota has a new or lower limit for this Pod that the quota controller has not put into
+ * effect yet. The API server enforces only the status, so a dry run passes although a later Pod may
+ * not.
  */
-export function hasPendingLimit({ spec, status }: ResourceQuota): boolean {
-  return Object.entries(spec?.hard ?? {}).some(([resource, hard]) => {
+export function hasPendingLimit(quota: ResourceQuota, pod: PodSpec | undefined): boolean {
+  const { spec, status } = quota;
+  if (!isInScope(quota, pod)) return false;
+  const limits = Object.entries(spec?.hard ?? {}).filter(([resource]) => canRefuse(resource, pod));
+  return limits.some(([resource, hard]) => {
     const inEffect = status?.hard?.[resource];
     return inEffect === undefined || amountOf(hard) < amountOf(inEffect);
   });

@@ -3,7 +3,7 @@ import { rejectionTrouble } from "../diagnosis/rejection-trouble.ts";
 import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
 import type { SettingFields } from "../diagnosis/setting-fields.ts";
 import type { Trouble } from "../diagnosis/trouble.ts";
-import { replicaSetCount } from "./fit-quotas.ts";
+import { replicaSetCount } from "../pod/quota-use.ts";
 import type { PodRefusal } from "./pod-refusal.ts";
 
 /** The trouble of a Deployment that keeps its template, because its new Pod would be refused. */

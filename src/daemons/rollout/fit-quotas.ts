@@ -1,5 +1,12 @@
 import type { PodSpec, ResourceQuota, Stored } from "../../kube/index.ts";
-import { amountOf, isInScope, limitsOf, type QuotaLimit, quotaUse } from "../pod/quota-use.ts";
+import {
+  amountOf,
+  isInScope,
+  limitsOf,
+  type QuotaLimit,
+  quotaUse,
+  replicaSetCount,
+} from "../pod/quota-use.ts";
 
 /** A daemon's Pods, and the Pod that replaces each of them. */
 export interface Replacement {
@@ -13,9 +20,6 @@ export interface Replacement {
   /** Whether its next Pods need room for a further ReplicaSet. */
   readonly needsReplicaSet: boolean;
 }
-
-/** The resource by which a quota limits the number of ReplicaSets. */
-export const replicaSetCount = "count/replicasets.apps";
 
 /** A limit that a daemon's next Pod would exceed. */
 export interface Shortage {

@@ -21,13 +21,7 @@ import { limitRangeRefusal } from "../diagnosis/remedy-for.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
 import { applier } from "../names.ts";
 import { creationFailure, isReady, presentPods } from "../pod/pods.ts";
-import {
-  amountOf,
-  exceededLimits,
-  hasPendingLimit,
-  isInScope,
-  quotaUse,
-} from "../pod/quota-use.ts";
+import { amountOf, exceededLimits, hasPendingLimit, quotaUse } from "../pod/quota-use.ts";
 import { type Replacement, type Shortage, shortagesOf } from "./fit-quotas.ts";
 import type { RolloutWorld } from "./world.ts";
 
@@ -230,9 +224,8 @@ async function quotaRefusals(
     quotas === undefined
       ? batch.filter((each) => !shortages.has(each.daemon) && needsMore(each)).slice(1)
       : [];
-  const pending = quotas?.filter(hasPendingLimit) ?? [];
   const waiting = batch.flatMap(({ daemon, next }) => {
-    const quota = pending.find((each) => isInScope(each, next))?.metadata.name;
+    const quota = quotas?.find((each) => hasPendingLimit(each, next))?.metadata.name;
     return quota === undefined ? [] : [[daemon, { type: "quotaPending", quota }] as const];
   });
   return [

@@ -85,6 +85,15 @@ describe("under a quota", () => {
     expect(await osdsWith(world, "3Gi")).toBe(9);
   });
 
+  test("that limits only other objects, OSDs do not wait until it is in effect", async () => {
+    const world = await nineOsds();
+    await world.kube.create(ResourceQuota, quotaOf(namespace, { "requests.storage": "1Ti" }));
+
+    await change(world, requesting("3Gi"), 1);
+
+    expect(await osdsWith(world, "3Gi")).toBeGreaterThan(0);
+  });
+
   /** All OSDs request 3 GiB, and two of node1 have lost their Pods to a quota with room for seven. */
   async function starved(): Promise<TestWorld> {
     const world = await nineOsds();

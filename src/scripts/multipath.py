@@ -15,8 +15,9 @@ from .pod_volumes import identity_of
 
 # A disk on these buses has one path, and many USB cases and some SATA disks give all their units the same WWID.
 BUS_WITH_ONE_PATH = re.compile(r"/(usb|ata)\d+/")
-# what also tells two disks with one WWID apart: the size, and the serial number of SCSI or NVMe
-DISTINCTIONS = ("size", "device/vpd_pg80", "device/serial")
+# The serial number of SCSI or NVMe tells two disks with one WWID apart. The size does not: after a disk has grown, a path keeps the
+# previous size until it is scanned again.
+SERIAL_NUMBERS = ("device/vpd_pg80", "device/serial")
 
 
 def paths_of(folder: str) -> Iterator[str]:
@@ -27,7 +28,7 @@ def paths_of(folder: str) -> Iterator[str]:
         return
     # the paths that the NVMe driver joins itself have no numbers
     for link in (f"{SYS}/dev/block/{number}" for number in entries(f"{SYS}/dev/block")):
-        is_same_disk = identity_of(link) == wwid and all(read(f"{link}/{name}") == read(f"{folder}/{name}") for name in DISTINCTIONS)
+        is_same_disk = identity_of(link) == wwid and all(read(f"{link}/{name}") == read(f"{folder}/{name}") for name in SERIAL_NUMBERS)
         if is_same_disk and os.path.realpath(link) != folder:
             yield os.path.realpath(link)
 

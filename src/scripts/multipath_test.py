@@ -63,6 +63,10 @@ class SinglePath(PathsTest):
         write_file(self.folder / f"udev/data/b{path.number}", "E:DM_MULTIPATH_DEVICE_PATH=1\nG:systemd\n")
         self.assert_refusal(path, ["udevSignature", "mpath_member"])
 
+    def test_is_refused_if_only_one_path_has_seen_the_disk_grow(self) -> None:
+        first, grown = self.new_path(), self.new_path(size=7 * GiB)
+        self.assert_refusal(first, ["unjoinedPath", grown.name])
+
     def test_is_refused_with_its_partitions(self) -> None:
         first, second = self.new_path(), self.new_path()
         self.assert_refusal(self.new_partition(first), ["unjoinedPath", second.name])
@@ -117,9 +121,6 @@ class SeparateDisks(PathsTest):
 
     def test_may_differ_only_in_their_serial_numbers(self) -> None:
         self.assert_both_empty(self.new_path(), self.new_path(serial_page="\0\x80\0\x08ZC18M7TD"))
-
-    def test_may_differ_only_in_their_sizes(self) -> None:
-        self.assert_both_empty(self.new_path(), self.new_path(size=7 * GiB))
 
     def test_may_be_alike_on_usb(self) -> None:
         self.assert_both_empty(self.new_path(bus="usb1"), self.new_path(bus="usb2"))

@@ -146,7 +146,7 @@ export const diskCases: readonly WhyNotCase[] = [
       cause: "one of several paths to a disk that has no multipath device",
       reason: "DevicesRefused",
       message:
-        "<node> <device> is one of several paths to a disk (same WWID as <other paths>), and no multipath device joins them; do not wipe it; set up multipathd on the node, and use the multipath device",
+        "<node> <device> is one of several paths to a disk (same WWID as <other paths>), and no multipath device joins them; do not wipe it; if these are paths to one disk, set up multipathd and use the multipath device; if they are separate disks, give each its own WWID",
     },
     "sdc=!unjoined",
     { "other paths": "sdd" },

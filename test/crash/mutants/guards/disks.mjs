@@ -51,6 +51,12 @@ export const mutants = [
       "path in paths_of(folder)",
       "path in [folder]",
     ],
+    [
+      "path-of-another-size",
+      "has seen the disk grow",
+      "SERIAL_NUMBERS = (",
+      'SERIAL_NUMBERS = ("size", ',
+    ],
     ["path-that-udev-reserves", "udev reserves it", "DEVICE_PATH=1", "DEVICE_PATH=9"],
     [
       "path-by-its-partition",

@@ -446,7 +446,7 @@ export function explainRefusal(refusal: DeviceRefusal): ExplainedRefusal {
     case "unjoinedPath":
       return {
         what: `is one of several paths to a disk (same WWID as ${refusal.others}), and no multipath device joins them`,
-        help: "do not wipe it; set up multipathd on the node, and use the multipath device",
+        help: "do not wipe it; if these are paths to one disk, set up multipathd and use the multipath device; if they are separate disks, give each its own WWID",
         isOwn: true,
       };
     case "swap":

@@ -5,6 +5,13 @@ import { top } from "./test-cluster.ts";
 const folder = resolve(top, process.env["CSI_IMAGES"] ?? "build/csi-images");
 const textOf = (file: string) => readFileSync(join(top, file), "utf8");
 
+/** A git repository with manifests, and its `clone` in the folder. */
+interface Repository {
+  readonly url: string;
+  readonly tag: string | undefined;
+  readonly clone: string;
+}
+
 /**
  * The release of external-snapshotter that the quick start installs, and the image that its
  * manifests name.
@@ -31,6 +38,15 @@ const images = [
 const archiveOf = (image: string) =>
   join(folder, `${image.slice(image.lastIndexOf("/") + 1).replace(":", "-")}.tar`);
 
+/** The shell commands that save those of the images and the clone that the folder lacks. */
+function commandsToSave(wanted: readonly string[], { url, tag, clone }: Repository): string[] {
+  const copies = wanted
+    .filter((image) => !existsSync(archiveOf(image)))
+    .map((image) => `skopeo copy docker://${image} 'docker-archive:${archiveOf(image)}:${image}'`);
+  if (existsSync(clone)) return copies;
+  return [...copies, `git clone --depth 1 --branch ${tag} ${url} '${clone}'`];
+}
+
 /**
  * What the tests with the real drivers take from the folder `CSI_IMAGES`, because the test cluster
  * reaches no registry.
@@ -39,18 +55,7 @@ export const csiImages = {
   folder,
 
   /** The shell commands that save what is missing; none if the folder is complete. */
-  missing: (): string[] => [
-    ...images
-      .filter((image) => !existsSync(archiveOf(image)))
-      .map(
-        (image) => `skopeo copy docker://${image} 'docker-archive:${archiveOf(image)}:${image}'`,
-      ),
-    ...(existsSync(snapshotter.clone)
-      ? []
-      : [
-          `git clone --depth 1 --branch ${snapshotter.tag} ${snapshotter.url} '${snapshotter.clone}'`,
-        ]),
-  ],
+  missing: (): string[] => commandsToSave(images, snapshotter),
 
   /** The files of all images. */
   archives: images.map(archiveOf),
@@ -69,4 +74,28 @@ export const csiImages = {
     GIT_CONFIG_KEY_0: `url.file://${snapshotter.clone}.insteadOf`,
     GIT_CONFIG_VALUE_0: snapshotter.url,
   },
+};
+
+/** The release of csi-addons whose sidecar the drivers get. */
+const addons = {
+  url: "https://github.com/csi-addons/kubernetes-csi-addons",
+  tag: /k8s-sidecar:([\w.]+)/.exec(textOf("manifests/csi.yaml"))?.[1],
+  clone: join(folder, "kubernetes-csi-addons"),
+};
+const addonsSidecar = `quay.io/csiaddons/k8s-sidecar:${addons.tag}`;
+const addonsController = `quay.io/csiaddons/k8s-controller:${addons.tag}`;
+
+/** What only the test of scheduled trimming takes from the same folder. */
+export const csiAddonsImages = {
+  /** The shell commands that save what is missing; none if the folder has it all. */
+  missing: (): string[] => commandsToSave([addonsSidecar, addonsController], addons),
+
+  /** The file of the sidecar's image, which each node with a Pod of the driver needs. */
+  sidecar: archiveOf(addonsSidecar),
+
+  /** The file of the controller's image. */
+  controller: archiveOf(addonsController),
+
+  /** Where the manifests of the controller are. */
+  repository: addons,
 };

@@ -83,6 +83,7 @@ interface Scene
     Partial<ImageClients> {
   readonly nodes?: readonly Stored<Node>[];
   readonly applications?: readonly Stored<Pod>[];
+  readonly driverPods?: readonly Stored<Pod>[];
   readonly volumes?: readonly Stored<PersistentVolume>[];
   readonly osdsUp?: readonly number[];
   readonly blocked?: Pick<OsdMap, "blocklist" | "range_blocklist">;
@@ -107,6 +108,7 @@ function verdict(scene: Scene) {
   const [lostNode = node(1)] = nodes;
   const storage = {
     pods: applications,
+    driverPods: scene.driverPods ?? [],
     volumes: [db, files, ...volumes],
     profiles: [],
     clusters: ["rook-ceph", "second"],
@@ -452,6 +454,11 @@ describe("its addresses", () => {
   const soon = "2026-01-03T00:00:00.000000+0000";
   const unknown = { type: "unknownAddresses" };
   const strange = { type: "strangeClient", address: "203.0.113.9" };
+  const fromDriverPod = (role: string, phase = "Running", podIP = "203.0.113.9") => {
+    const labels = { app: `rook-ceph.rbd.csi.ceph.com-${role}` };
+    const pod = { metadata: { labels }, status: { phase, podIP } } as unknown as Stored<Pod>;
+    return { sessions: [session("203.0.113.9")], driverPods: [pod] };
+  };
   cases({
     "the CNI ignores podCIDRs": [ownRanges, unknown],
     "the mons show all its clients": [
@@ -593,6 +600,16 @@ describe("its addresses", () => {
       { sessions: [session("203.0.113.9", "client.csi-cephfs-node.2")] },
       strange,
     ],
+    "a driver's controller has connected for csi-addons": [fromDriverPod("ctrlplugin"), usual],
+    "a driver's controller has another address than that client": [
+      fromDriverPod("ctrlplugin", "Running", "203.0.113.10"),
+      strange,
+    ],
+    "a driver's controller had that address, and has ended": [
+      fromDriverPod("ctrlplugin", "Failed"),
+      strange,
+    ],
+    "a driver's Pod that mounts volumes has that address": [fromDriverPod("nodeplugin"), strange],
     "a user says that this client is not the node's": [
       { sessions: [session("203.0.113.9")], nodes: declared("") },
       usual,

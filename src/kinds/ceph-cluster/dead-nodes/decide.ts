@@ -19,7 +19,7 @@
 //  11. Ceph had a client or a daemon on the node, which it can miss.
 // The fence would stop all clients of the node, and no others:
 //  12. No other node uses an address that would be blocked.
-//  13. Every client of the CSI drivers belongs to some node.
+//  13. Every client of the CSI drivers belongs to some node, or to a driver's controller.
 //  14. The network, the mons' sessions or the user say that the list of addresses is complete.
 //  15. Every address that was seen for the node is in that list.
 //  16. The blocklist has room for the operator's entries.
@@ -246,10 +246,14 @@ function noOtherNodeIsBlocked({ lost, addresses, toBlock }: Evidence): Hold | un
 /**
  * Rule 13. A CSI client at an unknown address could be this node's. If the user has listed all
  * addresses of the node, we know that it is not: it may belong to another Kubernetes.
+ *
+ * For a job of csi-addons, a driver's controller connects with the key for mounts, from the address
+ * of its Pod, and stays connected for up to 25 minutes. That Pod mounts nothing.
  */
 function everyClientHasNode({ lost, addresses, driverSessions }: Evidence): Hold | undefined {
   if (isDeclared(lost.node)) return undefined;
-  const isKnown = inNetworks(lost.nodes.flatMap(addresses.of));
+  const controllers = lost.storage.driverPods.filter((pod) => appOf(pod)?.endsWith("-ctrlplugin"));
+  const isKnown = inNetworks([...lost.nodes.flatMap(addresses.of), ...podAddresses(controllers)]);
   const address = driverSessions.find((each) => !isKnown(each));
   return address === undefined ? undefined : { type: "strangeClient", address };
 }
@@ -268,7 +272,7 @@ function addressesAreComplete(evidence: Evidence): Hold | undefined {
   const areAllSeen = ceph.hasAllMons && isQuorumOlder && driverSessions.some(inNetworks(toBlock));
   const areComplete = areAllSeen || addresses.areComplete(lost.node);
   // Only a Pod of this very node shows that the CNI takes its addresses from its `podCIDRs`.
-  const isRangeUnchecked = addresses.usesPodRanges && podAddresses(lost).length === 0;
+  const isRangeUnchecked = addresses.usesPodRanges && podAddresses(lost.storage.pods).length === 0;
   if (isRangeUnchecked) return { type: "uncheckedRange" };
   const areKnown = toBlock.length > 0 && areComplete;
   return areKnown ? undefined : { type: "unknownAddresses" };
@@ -293,7 +297,7 @@ function everySeenAddressIsBlocked(evidence: Evidence): Hold | undefined {
   const client = clients.find((each) => !isBlocked(each));
   if (client !== undefined) return { type: "strangeClient", address: client };
 
-  const ofPods = addresses.usesPodRanges ? podAddresses(lost) : [];
+  const ofPods = addresses.usesPodRanges ? podAddresses(lost.storage.pods) : [];
   const pod = ofPods.find((each) => !isBlocked(each));
   return pod === undefined ? undefined : { type: "strangePod", address: pod };
 }
@@ -309,9 +313,9 @@ function noPgsWait({ lost, ceph }: Evidence): Hold | undefined {
   return waitingPgs(osdsOn(lost), ceph.osdMap, ceph.pgs);
 }
 
-/** The addresses that the CNI has given to the node's Pods. */
-function podAddresses({ storage }: LostNode): string[] {
-  return storage.pods
+/** The addresses that the CNI has given to these Pods. A Pod that has ended has none. */
+function podAddresses(pods: readonly Pod[]): string[] {
+  return pods
     .filter((pod) => !hasEnded(pod) && pod.spec?.hostNetwork !== true)
     .flatMap(({ status }) => status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP || []));
 }

@@ -16,6 +16,7 @@ import { type OsdMap, osdDump, osdMapAt } from "../../../ceph/commands/osd.ts";
 import { unservedPgs } from "../../../ceph/commands/pg.ts";
 import { orUndefined } from "../../../ceph/or-undefined.ts";
 import { areAllActive } from "../../../ceph/pg-copies.ts";
+import { driversIn, podsOfDrivers } from "../../../csi/observe/drivers.ts";
 import { claimsOf, imageOf } from "../../../csi/observe/volumes.ts";
 import {
   Node,
@@ -70,15 +71,19 @@ export async function observeStorage(
 ): Promise<Storage> {
   const pods = await act.live.list(Pod, { fields: { "spec.nodeName": node.metadata.name } });
   const hasVolumes = attachedOf(node).length + pods.flatMap(claimsOf).length > 0;
+  const needsCsi = hasVolumes && (await act.hasCsi());
   return {
     pods,
+    driverPods: needsCsi ? await listDriverPods(act, operatorNamespace) : [],
     volumes: hasVolumes ? await act.live.list(PersistentVolume) : [],
-    profiles:
-      hasVolumes && (await act.hasCsi())
-        ? await listIfInstalled(act.live, ClientProfile, operatorNamespace)
-        : [],
+    profiles: needsCsi ? await listIfInstalled(act.live, ClientProfile, operatorNamespace) : [],
     clusters: await fencingClusters(act),
   };
+}
+
+async function listDriverPods(act: Act, namespace: string): Promise<readonly Stored<Pod>[]> {
+  const drivers = (await driversIn(act.kube, namespace)) ?? [];
+  return drivers.length === 0 ? [] : act.live.list(Pod, podsOfDrivers(drivers, namespace));
 }
 
 /**

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { annotateNode, runApplication, setPower } from "../../../../test/support/applications.ts";
+import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { driverDefinitions } from "../../../../test/support/csi-drivers.ts";
 import {
   deadNodeScene,
   fenced,
@@ -16,8 +18,16 @@ import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts"
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { block } from "../../../ceph/commands/blocklist.ts";
 import { addressesAnnotation } from "../../../csi/observe/client-addresses.ts";
+import { Driver } from "../../../csi/observe/drivers.ts";
 import { outOfService } from "../../../csi/observe/out-of-service.ts";
-import { ConfigMap, KubeError, Node, Pod, type StoredKube } from "../../../kube/index.ts";
+import {
+  ConfigMap,
+  CustomResourceDefinition,
+  KubeError,
+  Node,
+  Pod,
+  type StoredKube,
+} from "../../../kube/index.ts";
 import { makeCephNamespace } from "../../../simceph/sim-cluster.ts";
 
 describe("a node without power", () => {
@@ -64,6 +74,31 @@ describe("a node without power", () => {
 
     await world.clock.advance(30_000);
     await pass();
+    expect(state()).toEqual(fenced);
+  });
+
+  test("is fenced although a driver's controller has connected for csi-addons", async () => {
+    const { world, store, pass, power, state } = await deadNodeScene();
+    annotateNode(store, "node4", addressesAnnotation, undefined);
+    for (const definition of [...csiDefinitions, ...driverDefinitions])
+      await world.kube.create(CustomResourceDefinition, definition);
+    await world.clock.advance(100);
+    const name = "rook-ceph.rbd.csi.ceph.com";
+    const metadata = { namespace: "rook-ceph", name };
+    await world.kube.create(Driver, { apiVersion: Driver.apiVersion, kind: Driver.kind, metadata });
+    store.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { ...metadata, labels: { app: `${name}-ctrlplugin` } },
+      spec: { nodeName: "node1", containers: [{ name: "plugin", image: "cephcsi" }] },
+    });
+    await world.clock.advance(minute);
+    const ip = store.get(Pod, metadata)?.status?.podIP ?? "no address";
+    world.ceph.mount({ node: "node1", ip, mon: "b" });
+    await power("off");
+
+    await pass();
+
     expect(state()).toEqual(fenced);
   });
 

@@ -29,7 +29,13 @@ function unfencedWith(specs: readonly object[], ofVolume: object = {}): readonly
     metadata: { namespace: "shop", name: "app" },
     spec: { volumes: [claim(false)], ...spec },
   }));
-  const storage = { pods, volumes: [volume], profiles: [], clusters: ["rook-ceph"] };
+  const storage = {
+    pods,
+    driverPods: [],
+    volumes: [volume],
+    profiles: [],
+    clusters: ["rook-ceph"],
+  };
   return usesOf(node, [node], storage as unknown as Storage, "rook-ceph").unfenced;
 }
 

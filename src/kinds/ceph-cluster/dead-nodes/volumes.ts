@@ -19,6 +19,8 @@ import type { Node, PersistentVolume, Pod, Stored } from "../../../kube/index.ts
 export interface Storage {
   /** Those on the node, of all namespaces. */
   readonly pods: readonly Stored<Pod>[];
+  /** Those of the CSI drivers, on all nodes. */
+  readonly driverPods: readonly Stored<Pod>[];
   /** Of all nodes. */
   readonly volumes: readonly Stored<PersistentVolume>[];
   readonly profiles: readonly Stored<ClientProfile>[];

@@ -181,6 +181,20 @@ export const mutants = [
       "belongs to no node",
     ],
     [
+      "excuses-node-plugins",
+      "a mount from the address of a driver's Pod stays unblocked",
+      '.filter((pod) => appOf(pod)?.endsWith("-ctrlplugin"))',
+      "",
+      "Pod that mounts volumes",
+    ],
+    [
+      "excuses-ended-controllers",
+      "a client with the former address of a driver's controller stays unblocked",
+      "!hasEnded(pod) && pod.spec?.hostNetwork",
+      "pod.spec?.hostNetwork",
+      "and has ended",
+    ],
+    [
       "guesses-addresses",
       "the Node's addresses always count as complete",
       "areAllSeen || addresses.areComplete(lost.node)",

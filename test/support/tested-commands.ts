@@ -73,6 +73,15 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Remove an OSD manually": "test/e2e/long/documented-commands.test.ts",
   },
   "docs/storage/fast-volumes.md": { "Find the busy PVC": "test/e2e/csi/busy-claim.test.ts" },
+  "docs/storage/scheduled-trimming.md": {
+    "Install the csi-addons controller": "test/e2e/csi/trimming.test.ts",
+    "Turn trimming on with Helm": "test/e2e/csi/trimming.test.ts",
+    "Turn trimming on with kubectl": "test/e2e/csi/trimming.test.ts",
+    "Verify that trimming works": "test/e2e/csi/trimming.test.ts",
+    "Turn trimming off with Helm": "test/e2e/csi/trimming.test.ts",
+    "Turn trimming off with kubectl": "test/e2e/csi/trimming.test.ts",
+    "Remove the csi-addons controller": "test/e2e/csi/trimming.test.ts",
+  },
   "docs/get-space-back.md": {
     "If the cluster is full": "test/e2e/csi/space.test.ts",
     "Set the limit back": "test/e2e/csi/space.test.ts",

@@ -14,6 +14,9 @@ const withRecovery = {
     "this mon and those who call it belong to different clusters: dataDirHostPath probably has the mon of an earlier one; see jackdaw recover --dry-run",
 } as const;
 
+/** The last words of a mon that the others have removed. */
+export const removedFromMonmap = /not in monmap and have been in a quorum/;
+
 /**
  * Errors of Ceph and the system with a known remedy. The operator's own scripts answer codes
  * instead: see `explainExit`.
@@ -132,7 +135,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
     withRecovery.otherCluster,
   ],
   [
-    /not in monmap and have been in a quorum/,
+    removedFromMonmap,
     "the other mons have removed this one, and it cannot join again: while they have a quorum, let the operator replace it",
   ],
   [

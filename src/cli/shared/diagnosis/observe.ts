@@ -1,6 +1,7 @@
 import { CephCluster, isExternal } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../../api/if-installed.ts";
 import type { Seen } from "../../../daemons/diagnosis/daemon-trouble.ts";
+import { removedFromMonmap } from "../../../daemons/diagnosis/last-words.ts";
 import { warningsAbout } from "../../../daemons/diagnosis/warnings.ts";
 import { labelled } from "../../../daemons/lookups.ts";
 import { names } from "../../../daemons/names.ts";
@@ -117,7 +118,6 @@ export async function observe(sources: Sources): Promise<Observed> {
   const visible = known(clusters)?.items ?? [];
   const [cluster] = visible.filter(({ metadata }) => metadata.namespace === namespace).sort(byAge);
   const mons = (await read(look, monsIn(kube, namespace))) ?? [];
-  const voters = votingMons(mons, cluster);
   const operatorNamespace = await findOperatorNamespace(look, mons);
   const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
@@ -125,7 +125,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const [ceph, lists, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
     cluster !== undefined && isExternal(cluster)
       ? ({ type: "notAsked" } as const)
-      : countStoppedMons(look, voters, askingDaemons).then((count) => askCeph(look, voters, count)),
+      : askVotingMons(look, mons, cluster, askingDaemons),
     Promise.all(operatorKinds.map((definition) => listManaged(look, definition, visible))),
     askingDaemons,
     askingNodes,
@@ -223,17 +223,29 @@ export async function observe(sources: Sources): Promise<Observed> {
 /**
  * The mons of which a quorum needs the majority. A further mon has its Deployment before it joins
  * the monmap. So the newest mon does not count while it is unready, if there are more mons than the
- * spec asks for, or if it has never been available.
+ * spec asks for, or if it has never been available. A surplus mon also keeps its Deployment for a
+ * moment after it has left the monmap, which its last words in `pods` show.
  */
 export function votingMons(
-  mons: readonly Stored<Deployment>[],
+  all: readonly Stored<Deployment>[],
   cluster: CephCluster | undefined,
+  pods: readonly Stored<Pod>[],
 ): readonly Stored<Deployment>[] {
+  const count = cluster?.spec.mon?.count ?? all.length;
+  const leaving = all.length > count ? all.find((mon) => hasLeftMonmap(mon, pods)) : undefined;
+  const mons = all.filter((mon) => mon !== leaving);
   const [before, newest] = mons.toSorted(byAge).slice(-2);
   const isAwaited = before && newest && byAge(before, newest) < 0 && isUnready(newest);
-  const areTooMany = mons.length > (cluster?.spec.mon?.count ?? mons.length);
+  const areTooMany = mons.length > count;
   const isJoining = isAwaited && (areTooMany || wasNeverAvailable(newest));
   return isJoining ? mons.filter((mon) => mon !== newest) : mons;
+}
+
+function hasLeftMonmap({ metadata }: Stored<Deployment>, pods: readonly Stored<Pod>[]): boolean {
+  return labelled(pods, "mon", metadata.labels?.["mon"] ?? "")
+    .flatMap(({ status }) => status?.containerStatuses ?? [])
+    .map(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
+    .some((end) => removedFromMonmap.test(end?.message ?? ""));
 }
 
 /** Milliseconds within which Kubernetes gives a new Deployment its conditions. */
@@ -248,20 +260,24 @@ function wasNeverAvailable({ metadata, status }: Stored<Deployment>): boolean {
 }
 
 /**
- * How many mons do not run. An update goes on once a mon is in quorum, which is before its Pod is
- * ready, so most mons may be unready beside a quorum.
+ * Asks Ceph through the mons that have a vote. An update goes on once a mon is in quorum, which is
+ * before its Pod is ready. So a mon that has just started does not count as stopped.
  */
-async function countStoppedMons(
-  { clock }: Look,
+async function askVotingMons(
+  look: Look,
   mons: readonly Stored<Deployment>[],
+  cluster: CephCluster | undefined,
   askingDaemons: Promise<Pick<Observed, "pods">>,
-): Promise<number> {
-  const unready = mons.filter(isUnready);
-  if (unready.length === 0) return 0;
-  const started = (await askingDaemons).pods.filter((pod) => hasJustStarted(pod, clock.now()));
-  return unready.filter(
-    ({ metadata }) => labelled(started, "mon", metadata.labels?.["mon"] ?? "").length === 0,
-  ).length;
+): Promise<CephAnswer> {
+  const pods = mons.some(isUnready) ? (await askingDaemons).pods : [];
+  const voters = votingMons(mons, cluster, pods);
+  const started = pods.filter((pod) => hasJustStarted(pod, look.clock.now()));
+  const stopped = voters
+    .filter(isUnready)
+    .filter(
+      ({ metadata }) => labelled(started, "mon", metadata.labels?.["mon"] ?? "").length === 0,
+    );
+  return askCeph(look, voters, stopped.length);
 }
 
 async function readOperator(look: Look, namespace: string): Promise<Observed["operator"]> {

@@ -18,6 +18,7 @@ import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../../api/ceph-filesystem/ceph-filesystem.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { Deployment, Node, Pod } from "../../../kube/index.ts";
+import { exitLogs } from "../../../simceph/pods/exit-logs.ts";
 import { disksAnnotation, powerAnnotation } from "../../../simkube/index.ts";
 import { decide, type Status } from "./decide.ts";
 import { observe } from "./observe.ts";
@@ -251,6 +252,27 @@ test("the only mon and a second one that has never run are no sign of a lost quo
 
   expect(await world.names(Deployment)).toContain("rook-ceph-mon-b");
   expect((await lookAt(world)).state).toBe("fault");
+});
+
+test.each([
+  ["has left the monmap", exitLogs.removedMon, "fault"],
+  ["has crashed", "Caught signal (Aborted)", "outage"],
+])("beside a missing mon, a surplus one that %s", async (_what, log, state) => {
+  const spec = { mon: { count: 5 } };
+  const world = await createSettledWorld({ devices: oneDiskEach, nodes: 5, spec });
+  await world.clock.advance(3_600_000);
+  await world.kube.mergePatch(CephCluster, keyOf(namespace), { spec: { mon: { count: 3 } } });
+  await world.kube.delete(Deployment, keyOf("rook-ceph-mon-e"));
+  await world.kube.mergePatch(Deployment, keyOf("rook-ceph-mon-b"), { spec: { replicas: 0 } });
+  world.sim.faults.onStart(() => ({ type: "crash", exitCode: 1, log }));
+  const [first] = await world.kube.list(Pod, { labels: { mon: "a" } });
+  world.sim.controllers.crash(keyOf(first?.metadata.name ?? ""), log);
+  await world.clock.advance(120_000);
+  world.ceph.intercept(({ prefix }) => {
+    throw new CephError("timedOut", prefix, "no answer within 4 s");
+  });
+
+  expect((await lookAt(world)).state).toBe(state);
 });
 
 test("the newer of two mons has its vote also while it is scaled to 0", async () => {

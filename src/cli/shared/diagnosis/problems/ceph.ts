@@ -155,8 +155,8 @@ function helpWithMons(seen: Observed): Advice[] {
   return areMostMonsReady(seen) ? [helpRunningMons] : [];
 }
 
-function areMostMonsReady({ cluster, deployments }: Observed): boolean {
-  const mons = votingMons(labelled(deployments, "app", apps.mon), cluster);
+function areMostMonsReady({ cluster, deployments, pods }: Observed): boolean {
+  const mons = votingMons(labelled(deployments, "app", apps.mon), cluster, pods);
   return mons.filter(isUnready).length * 2 < mons.length;
 }
 

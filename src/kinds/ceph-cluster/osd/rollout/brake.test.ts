@@ -61,6 +61,71 @@ test("a correction reaches the lost OSDs that are out, before it stops one that 
   expect(await osdsOf(world, "bad")).toEqual(["runs"]);
 });
 
+/** Ceph has marked the lost OSDs out, and their change is long past. */
+async function brakedForLong(): Promise<TestWorld> {
+  const world = await braked();
+  await markOsdsOut(world.ceph.admin(), [1, 2]);
+  await live(world, 30);
+  return world;
+}
+
+const withMemory = (memory: string) => ({ resources: { osd: { requests: { memory } } } });
+
+test("further changes that do not cure the lost OSDs cost no other", async () => {
+  const world = await brakedForLong();
+
+  for (const memory of ["3Gi", "4Gi"]) {
+    await edit(world, withMemory(memory));
+    await live(world, 900);
+  }
+
+  expect(await osdsOf(world, "bad")).toEqual(["runs", "lost", "lost"]);
+  expect(await world.condition("Progressing")).toMatchObject({
+    status: "False",
+    message: expect.stringContaining("did not come back: osd."),
+  });
+});
+
+test("the update asks for no help while lost OSDs start with a correction", async () => {
+  const world = await brakedForLong();
+  world.ceph.setPace({ osdBootMs: 120_000 });
+
+  await edit(world, withTeam("good"));
+  await live(world, 60);
+
+  expect(await world.condition("Progressing")).toMatchObject({
+    status: "True",
+    message: expect.stringContaining("have been down since an earlier update"),
+  });
+  world.ceph.setPace({ osdBootMs: 0 });
+  await live(world, 600);
+  expect(await osdsOf(world, "good")).toEqual(nodes.map(() => "runs"));
+  expect(JSON.stringify(await world.kube.list(Deployment))).not.toContain("lost-by-update");
+});
+
+test.each(["before", "after"])(
+  "OSDs whose node has failed just %s an update stop no later change",
+  async (when) => {
+    const world = await createSettledWorld({
+      nodes: 6,
+      devices: { ...devices, node6: ["sdb", "sdc"] },
+    });
+    if (when === "before") {
+      await cutPower(world, "node6");
+      await live(world, 120);
+    }
+    await edit(world, withTeam("first"));
+    await live(world, 200);
+    if (when === "after") await cutPower(world, "node6");
+    await live(world, 1000);
+
+    await edit(world, withTeam("good"));
+    await live(world, 600);
+
+    expect((await osdsOf(world, "good")).filter((each) => each === "runs")).toHaveLength(5);
+  },
+);
+
 test("the brake does not hold back the cure of an OSD that is out", async () => {
   const world = await braked();
   const cured = "rook-ceph-osd-2";

@@ -32,4 +32,5 @@ export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { crushName } from "./storage/crush-name.ts";
 export { claimLabels } from "./storage/osd-claims.ts";
 export { osdOfDeployment, successorOf } from "./storage/placed-osd.ts";
+export { topologyLabelPrefix } from "./storage/topology.ts";
 export { sayUnsupported } from "./version/explain.ts";

@@ -331,6 +331,21 @@ describe("an election, in which Ceph is silent,", () => {
     expect((await lookAt(world)).state).toBe("fault");
   });
 
+  test.each([
+    [["0"], "progress"],
+    [["0", "1"], "outage"],
+  ])("also to the operator, while the OSDs %j restart, is %s", async (ids, state) => {
+    const world = await silentAfter(3, async ({ kube, sim }) => {
+      sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 60_000 }));
+      for (const labels of [{ mon: "a" }, ...ids.map((id) => ({ "ceph-osd-id": id }))])
+        for (const { metadata } of await kube.list(Pod, { labels }))
+          await kube.delete(Pod, metadata);
+    });
+    await world.reconcile(keyOf(namespace));
+
+    expect((await lookAt(world)).state).toBe(state);
+  });
+
   test("is progress during a mon's replacement, until the operator gets no answer either", async () => {
     const metadata = { annotations: { "mon.rook.io/replace": "yes-really-replace-mon-a" } };
     const world = await silentAfter(4, ({ kube }) =>

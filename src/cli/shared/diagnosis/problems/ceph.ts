@@ -4,7 +4,7 @@
 import { type CephCluster, isExternal } from "../../../../api/ceph-cluster/ceph-cluster.ts";
 import { type Advice, advise, command } from "../../../../daemons/diagnosis/advice.ts";
 import { labelled } from "../../../../daemons/lookups.ts";
-import { apps } from "../../../../kinds/ceph-cluster/for-commands.ts";
+import { apps, topologyLabelPrefix } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { parseFault } from "../../../../reconcile/status/message.ts";
 import { quoteCode } from "../../findings/catalog.ts";
 import { isRook } from "../../rules/operator.ts";
@@ -88,7 +88,10 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   // that has a problem of its own, and shows that the mons have a quorum
   if (ceph.isKeyRefused === true) return [];
   // an election explains the silence, but not the inactive PGs that the operator has last seen
-  const wereServing = !raised.some(({ code }) => code === "PG_AVAILABILITY");
+  const wereServing =
+    record === undefined
+      ? !lacksOsdsWidely(seen)
+      : !raised.some(({ code }) => code === "PG_AVAILABILITY");
   // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
   const isOperatorAtWork = record !== undefined && isChangingMons(seen) && areMostMonsReady(seen);
   if (ceph.hasMajority && wereServing && (isMonRestarting(seen) || isOperatorAtWork))
@@ -145,6 +148,21 @@ function stoppedClientProblems(seen: Observed): Problem[] {
       explains: ofEffect[reason] ?? [],
     };
   });
+}
+
+/**
+ * Whether the unready OSDs are in more than one failure domain, which no drain and no update causes.
+ * Without an answer of Ceph, that is the only sign that PGs may be inactive.
+ */
+function lacksOsdsWidely({ deployments }: Observed): boolean {
+  const osds = labelled(deployments, "app", apps.osd);
+  const unready = osds.filter(isUnready);
+  if (unready.length < 2) return false;
+  const isTheirDomain = ([key, value]: [string, string]) =>
+    key.startsWith(topologyLabelPrefix) &&
+    labelled(unready, key, value).length === unready.length &&
+    labelled(osds, key, value).length < osds.length;
+  return !Object.entries(unready[0]?.metadata.labels ?? {}).some(isTheirDomain);
 }
 
 /** A new cluster has no clients yet. */

@@ -66,8 +66,7 @@ describe.each(Object.entries(programs))("beside its demo, %s", (_name, program) 
     ["jackdaw tools ceph osd tree", "host node1"],
     ["jackdaw recover volumes 2>&1", "No image or subvolume lacks a PersistentVolume."],
     ["jackdaw recover buckets --dry-run 2>&1", "The command has no bucket to give back."],
-    // The demo's Pods run no programs, so the command ends when it has sent its script to a node.
-    ["jackdaw recover --dry-run 2>&1 || true", 'the step "stores" failed on node1: python3'],
+    ["jackdaw recover --dry-run 2>&1 || true", "jackdaw recover needs real nodes"],
     ["jackdaw shutdown --yes", "The nodes may go off now"],
     ["jackdaw start", "The shutdown has ended."],
   ])("runs %s", async (commands, printed) => {

@@ -192,7 +192,7 @@ export const mutants = [
     ["restart-blames-a-later-fault", "just after", "hasSurvived ? [] : [osd]", "[osd]"],
   ]),
   ...inFile(`${engine}/decide.ts`, `${osds}/brake.test.ts`, [
-    ["correction-stops-a-third-osd", "a correction reaches", "failing.length >= 2", "false"],
+    ["correction-stops-a-third-osd", "a correction first reaches", "failing.length >= 2", "false"],
   ]),
   ...inFile(`${osds}/roll-out.ts`, `${osds}/brake.test.ts`, [
     [

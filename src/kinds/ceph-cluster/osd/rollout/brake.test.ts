@@ -61,6 +61,24 @@ test("a correction reaches the lost OSDs that are out, before it stops one that 
   expect(await osdsOf(world, "bad")).toEqual(["runs"]);
 });
 
+test("a correction first reaches two OSDs that have crashed long after their change", async () => {
+  const world = await createSettledWorld({ nodes: 6, devices });
+  await edit(world, withTeam("bad"));
+  await live(world, 900);
+  world.sim.faults.onStart(() => ({ type: "crash", exitCode: 1 }));
+  for (const id of ["1", "2"])
+    for (const { metadata } of await world.kube.list(Pod, { labels: { "ceph-osd-id": id } }))
+      world.sim.controllers.crash({ ...key, name: metadata.name }, "abort");
+  await markOsdsOut(world.ceph.admin(), [1, 2]);
+  await live(world, 600);
+
+  await edit(world, withTeam("good"));
+  await world.reconcile(key);
+
+  expect(await osdsOf(world, "bad")).toEqual(["runs", "runs", "runs", "runs"]);
+  expect(await osdsOf(world, "good")).toHaveLength(2);
+});
+
 /** Ceph has marked the lost OSDs out, and their change is long past. */
 async function brakedForLong(): Promise<TestWorld> {
   const world = await braked();

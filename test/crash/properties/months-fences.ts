@@ -41,13 +41,14 @@ function* startApplication(life: Life, name: string): Generator<number | (() => 
 
 /**
  * The applications of a node that Ceph shuts out may run nowhere. So `jackdaw status` must report a
- * fault and ask for a reboot, and the user follows that advice.
+ * fault and ask for a reboot, and the user follows that advice. The user also follows it if the
+ * fenced node has no application any more, as after a drain.
  */
 function* rebootIfAsked(life: Life, name: string): Errand {
   const needsReboot = () => hasPower(life.node(name)) && isShutOut(life.world.sim, name, life.now);
   yield 5 * minute;
   yield () => hasPower(life.node(name));
-  if (!needsReboot()) return;
+  if (!needsReboot() && !isOutOfService(life.node(name))) return;
   const { kube, ceph: connector, clock } = life.world;
   const seen = yield* awaited(observe({ kube, connector, clock, namespace }));
   const isAsked = decide(seen).problems.some(
@@ -61,7 +62,7 @@ function* rebootIfAsked(life: Life, name: string): Errand {
   if (!isAsked && wasBack && needsReboot())
     throw new Error(`${name} is fenced and back, but the status does not ask for its reboot`);
   yield () => hasPower(life.node(name));
-  if (needsReboot()) yield* loseNode(life, name, 2 * minute);
+  if (isAsked || needsReboot()) yield* loseNode(life, name, 2 * minute);
 }
 
 export const fenceErrands = {

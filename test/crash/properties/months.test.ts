@@ -97,6 +97,14 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     site: { ...site, nodes: 5 },
     deeds: [{ ...deed("registryFails"), which: 16 }],
   },
+  "a fence of a node whose application was drained": {
+    site: { ...site, nodes: 4 },
+    hardware: { ...hardware, pullMs: 3 * minute },
+    deeds: [
+      { ...deed("nodeReturnsDuringFence", 0, 10 * second), which: 24 },
+      { ...deed("maintenance", 2 * minute), which: 4 },
+    ],
+  },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };

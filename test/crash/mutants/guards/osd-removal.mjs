@@ -36,9 +36,10 @@ export const mutants = [
     [
       "removal-stops-an-osd-with-data",
       "nowhere else to go",
-      "!(await mayStop(world, act, osd.id))",
+      "!(await mayStop(world, act, osd.id, known?.up === 1))",
       "false",
     ],
+    ["removal-stops-the-source-of-a-recovery", "keeps it running", " && !mayLackObjects(pgs)", ""],
     ["removal-deletes-migrating-claims", "on claims in place", ' && begun.goal !== "migrate"', ""],
     ["migration-beside-a-missing-osd", "names the id that it waits for", " && input.isWhole", ""],
   ]),

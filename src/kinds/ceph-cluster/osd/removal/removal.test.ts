@@ -150,6 +150,27 @@ describe("the replacement of an OSD", () => {
     );
   });
 
+  test.each(["peering", "active+recovery_wait+degraded"])(
+    "keeps it running while a PG is %s, although Ceph calls it safe to destroy",
+    async (name) => {
+      const world = await osdWorld(four, all);
+      const [id = -1] = await idsOn(world, "node4");
+      let isRecovered = false;
+      world.ceph.surround(({ prefix }, run) =>
+        prefix === "pg stat" && !isRecovered
+          ? { pg_ready: true, pg_summary: { num_pg_by_state: [{ name, num: 1 }] } }
+          : run(),
+      );
+      await request(world, "replace", id);
+
+      expect(inCeph(world, id)).toMatchObject({ up: true, in: false });
+
+      isRecovered = true;
+      await rest(world, 6);
+      expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
+    },
+  );
+
   test("names the pool that holds up its removal, and offers no force", async () => {
     const world = await osdWorld(three, all);
     await world.ceph.admin().command({ prefix: "osd pool create", pool: "fits", size: 2 });

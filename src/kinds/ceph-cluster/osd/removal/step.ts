@@ -6,6 +6,7 @@ import {
   osdUse,
   purgeOsd,
 } from "../../../../ceph/commands/osd.ts";
+import { currentPgs } from "../../../../ceph/commands/pg.ts";
 import { jobTrouble } from "../../../../daemons/diagnosis/job-trouble.ts";
 import { podTroubleOf } from "../../../../daemons/diagnosis/pod-trouble.ts";
 import { troubleOfWrite } from "../../../../daemons/diagnosis/rejection-trouble.ts";
@@ -46,7 +47,7 @@ import { isNodeGone } from "../is-node-gone.ts";
 import { removeEmptyHost } from "../remove-dead.ts";
 import { uncleanPgs } from "../rollout/roll-out.ts";
 import type { RemovalGoal } from "./decide.ts";
-import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
+import { decideRemoval, lossRiskOf, mayLackObjects, type RemovalAction } from "./decide.ts";
 import { sayDropped, sayEnded, sayMonsLeft } from "./explain.ts";
 import { holdingPools } from "./holding-pools.ts";
 import { monsLeftWithout } from "./mons-left.ts";
@@ -184,7 +185,7 @@ async function advance(world: World, act: Act, subject: Subject): Promise<Remova
   if (action === "begin" || begun === undefined) return begin(world, act, subject);
   const mustWait =
     action === "stopIfSafe"
-      ? !(await mayStop(world, act, osd.id))
+      ? !(await mayStop(world, act, osd.id, known?.up === 1))
       : action === "destroyIfSafe" && !hasMgr(world);
   if (mustWait) return draining(world, act, subject, known?.up === 1);
   return perform(world, act, action, { ...subject, begun });
@@ -220,8 +221,16 @@ function lastNodeOf(world: World, { id, hostname, claims }: PlacedOsd): string |
 
 const hasMgr = ({ ceph }: World) => ceph?.status.mgrmap.available === true;
 
-const mayStop = async (world: World, act: Act, id: number) =>
-  hasMgr(world) && (await isSafeToDestroy(act, id));
+/**
+ * Ceph calls an OSD that is up and out safe to destroy as soon as other OSDs serve its PGs, although
+ * they may still fetch objects from it. So the mgr's PGs are read too, and after that answer.
+ */
+async function mayStop(world: World, act: Act, id: number, isUp: boolean): Promise<boolean> {
+  if (!hasMgr(world) || !(await isSafeToDestroy(act, id))) return false;
+  if (!isUp) return true;
+  const pgs = await currentPgs(act.ceph, {});
+  return pgs !== undefined && !mayLackObjects(pgs);
+}
 
 async function draining(
   world: World,

@@ -1,25 +1,9 @@
-import { join } from "node:path";
+import { folder, inFile } from "../in-fencing-file.mjs";
 
-const folder = "src/kinds/ceph-cluster/dead-nodes";
 const [pure, whole, standing] = ["decide", "step", "standing"].map(
   (name) => `${folder}/${name}.test.ts`,
 );
 const status = "src/cli/shared/diagnosis/problems/fences.test.ts";
-
-/**
- * Each row: name, what is wrong, the text to find, its replacement, and a part of the name of the
- * test that notices.
- */
-const inFile = (file, test, rows) =>
-  rows.map(([name, what, find, put, named]) => ({
-    name: `fence-${name}`,
-    what,
-    file: join(folder, file),
-    find,
-    put,
-    test,
-    named,
-  }));
 
 /** The guards before a node is fenced, taken out of service, or let in again. */
 export const mutants = [
@@ -356,66 +340,6 @@ export const mutants = [
     put: "ids",
     test: "test/contract/guards.test.ts",
   },
-  ...inFile("volumes.ts", pure, [
-    [
-      "trusts-zones",
-      "a volume of a zone with one node counts as local",
-      " && !namesNode",
-      " && namesNode === undefined",
-      "in a zone",
-    ],
-    [
-      "covers-gateways",
-      "a volume behind a gateway counts as fenced",
-      '["rbd", "cephfs"].includes(',
-      '["rbd", "cephfs", "nfs"].includes(',
-      "NFS driver",
-    ],
-    [
-      "ignores-inline-volumes",
-      "a network volume without a claim is overlooked",
-      "...pods.flatMap(networkVolumesOf),",
-      "",
-      "without a claim",
-    ],
-  ]),
-  ...inFile("volumes.ts", `${folder}/volumes.test.ts`, [
-    [
-      "reader-hides-writer",
-      "one read-only mount answers for all",
-      "mounts.every(",
-      "mounts.some(",
-      "an init container writes",
-    ],
-    [
-      "reader-without-mounts",
-      "a raw block volume counts as read-only",
-      "mounts.length > 0 && ",
-      "",
-      "raw block",
-    ],
-    [
-      "reader-of-a-disk",
-      "a read-only mount makes a block volume harmless",
-      "if (isSharedFilesystem(volume))",
-      "if (true)",
-      "a CSI driver",
-    ],
-    [
-      "reader-of-an-inline-disk",
-      "a read-only mount makes an inline block volume harmless",
-      "(isShared && hasReadOnlyMounts",
-      "(hasReadOnlyMounts",
-      "an inline disk",
-    ],
-    [
-      "reader-without-pod",
-      "an attached volume without a Pod counts as read-only",
-      "!attached.some((each) => claimed.has(each))",
-      "false",
-      "its Pod is gone",
-    ],
-  ]),
   ...inFile("step.ts", whole, [
     [
       "is-always-on",

@@ -128,14 +128,6 @@ export const records: readonly RecordMark[] = [
     ifLost: "If that happens just as the drain ends, the flag stays until a user removes it.",
   },
   {
-    place: "annotation",
-    keys: ["ceph.rook.io/lost-by-update"],
-    on: "the Deployment of an OSD that gets a further change while it is down",
-    is: "ownership",
-    says: "that an update of the operator has taken the OSD down, and in which epoch of the OSD map. Two such OSDs [stop each update](../design/updates.md#when-a-daemon-may-stop)",
-    ifLost: "The OSD counts as one with a dead disk, so the update may stop another OSD.",
-  },
-  {
     place: "other",
     keys: ["replicas: 0"],
     on: "the Deployment of a mon or an OSD, by its field manager",

@@ -1,7 +1,6 @@
 import { CephBlockPool } from "../../../src/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../../src/api/ceph-cluster/ceph-cluster.ts";
 import { Deployment, Node, Pod } from "../../../src/kube/kinds.ts";
-import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { disksAnnotation, powerAnnotation } from "../../../src/simkube/controllers/nodes.ts";
 import { child as filesystemChild } from "../../kinds/ceph-filesystem/child.ts";
 import { child as groupChild } from "../../kinds/ceph-filesystem-subvolume-group/child.ts";
@@ -240,19 +239,6 @@ const twoFailures: readonly Workload[] = [
       });
       setClusterSpec(world, { resources: { osd: memory("4Gi") } });
     },
-  },
-  {
-    // the operator records that the first change has taken osd.0 down
-    name: "correct-a-change-that-an-osd-did-not-survive",
-    nodes: 3,
-    from: smallCluster(),
-    act: (world) => {
-      whenChanged(world, "rook-ceph-osd-0", () =>
-        world.clock.after(30_000, () => setClusterSpec(world, { annotations: {} })),
-      );
-      setClusterSpec(world, { annotations: { osd: { [hangsAnnotation]: "true" } } });
-    },
-    restForMs: 90_000,
   },
   {
     // an edit of the spec and one of what it is made into

@@ -142,8 +142,6 @@ export function sayOsdHold(hold: OsdHold): string {
       if (hold.lost.some(({ trouble }) => isLabelUnreadable(trouble))) return said;
       return `${said}; remove OSDs whose disks are lost, as docs/disks/replace.md describes`;
     }
-    case "othersGoFirst":
-      return "the OSDs that have been down since an earlier update must first start with this change";
     case "passphrase":
       return "it is encrypted, and its new Pod may not get its passphrase";
     case "settling":

@@ -181,18 +181,9 @@ export const mutants = [
       "isByUpdate || suspects.includes(state)",
       "suspects.includes(state)",
     ],
-    ["restart-forgets-earlier-losses", "further changes", ".concat(earlier)", ""],
-    [
-      "restart-records-no-loss",
-      "further changes",
-      "epoch === undefined) return d",
-      "true) return d",
-    ],
-    ["restart-blames-an-older-fault", "just before", " || downAt < made - clockSkewMs", ""],
-    ["restart-blames-a-later-fault", "just after", "hasSurvived ? [] : [osd]", "[osd]"],
   ]),
   ...inFile(`${engine}/decide.ts`, `${osds}/brake.test.ts`, [
-    ["correction-stops-a-third-osd", "a correction first reaches", "failing.length >= 2", "false"],
+    ["correction-stops-a-third-osd", "a correction reaches", "failing.length >= 2", "false"],
   ]),
   ...inFile(`${osds}/roll-out.ts`, `${osds}/brake.test.ts`, [
     [

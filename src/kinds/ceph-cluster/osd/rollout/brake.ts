@@ -10,7 +10,7 @@ import {
   isChanged,
   isProven,
 } from "../../../../daemons/rollout/decide.ts";
-import type { Deployment, Named, Stored } from "../../../../kube/index.ts";
+import type { Deployment, Stored } from "../../../../kube/index.ts";
 import type { Act } from "../../pass/act.ts";
 import { names } from "../../pass/names.ts";
 import type { World } from "../../pass/world.ts";
@@ -34,19 +34,6 @@ const replacedWithinMs = 300_000;
 /** A change may also end an OSD that has come up, for example with too little memory. */
 const crashesWithinMs = 3_600_000;
 
-/** The clocks of the API server and the mons may differ by this much. */
-const clockSkewMs = 10_000;
-
-/**
- * Annotation of an OSD's Deployment with the epoch of the OSD map in which an earlier update took
- * the OSD down. A further change overwrites the time of that update, and the OSD would then look
- * like one with a dead disk.
- */
-const lostByUpdateAnnotation = "ceph.rook.io/lost-by-update";
-
-/** OSDs such as `osd.3`, each with the epoch in which it went down. */
-export type LostEarlier = ReadonlyMap<string, number>;
-
 /** An OSD that is down, and whose Deployment is up to date. */
 interface LostOsd {
   readonly state: DaemonState;
@@ -60,13 +47,9 @@ export async function brakedOsds(
   act: Act,
   states: readonly DaemonState[],
   dump: OsdMap,
-  lostEarlier: LostEarlier,
 ): Promise<Map<string, OsdHold>> {
-  const earlier = states.filter(({ daemon }) => lostEarlier.has(daemon));
-  const isAway = (state: DaemonState) =>
-    isChanged(state) && !state.serves && !lostEarlier.has(state.daemon);
-  if (states.filter(isAway).length + earlier.length < mostLost) return new Map();
-  const starting = earlier.filter((state) => triesChange(world, state));
+  const isAway = (state: DaemonState) => isChanged(state) && !state.serves;
+  if (states.filter(isAway).length < mostLost) return new Map();
   const groups = groupsOf(states);
   const down = await Promise.all(
     groups.map((alike) => downWithChange(world, act, dump, alike.filter(isAway))),
@@ -80,94 +63,21 @@ export async function brakedOsds(
     const lost = down
       .flat()
       .filter(({ state, isByUpdate }) => isByUpdate || suspects.includes(state))
-      .map(({ state }) => state)
-      .concat(earlier);
+      .map(({ state }) => state);
     const withQuota = lost.filter(({ lacksQuota }) => lacksQuota !== true);
     for (const { daemon, freesQuota } of alike) {
       const counted = freesQuota === true ? withQuota : lost;
-      if (counted.length < mostLost) continue;
-      const failed = counted.filter((state) => !starting.includes(state));
-      holds.set(
-        daemon,
-        failed.length >= mostLost
-          ? { type: "othersLost", lost: failed.slice(0, mostNamed) }
-          : { type: "othersGoFirst" },
-      );
+      if (counted.length >= mostLost)
+        holds.set(daemon, { type: "othersLost", lost: counted.slice(0, mostNamed) });
     }
   }
   return holds;
 }
 
-/** Whether an OSD has just got its change, and has not failed with it. */
-const triesChange = (world: World, state: DaemonState): boolean =>
-  isChanged(state) &&
-  state.trouble === undefined &&
-  world.now - (changedAt(world, state.daemon) ?? 0) < replacedWithinMs;
-
-/**
- * The OSDs that have been down since an update, and that have got a further change or are about to
- * get one (`hasChange`). They count as lost until they are up or removed.
- */
-export async function findLostEarlier(
-  world: World,
-  act: Act,
-  dump: OsdMap,
-  hasChange: (id: number) => boolean,
-): Promise<LostEarlier> {
-  const down = dump.osds
-    .filter(({ up, down_at }) => up !== 1 && down_at > 0)
-    .map(({ osd, down_at, up_from }) => {
-      const daemon = `osd.${osd}`;
-      const { annotations, generation = 1 } = deploymentOf(world, daemon)?.metadata ?? {};
-      const isRecorded = annotations?.[lostByUpdateAnnotation] === String(down_at);
-      const isSuspect = !isRecorded && generation > 1 && hasChange(osd);
-      const made = isSuspect ? changedAt(world, daemon) : undefined;
-      return { daemon, epoch: down_at, upEpoch: up_from, made, isRecorded, isSuspect };
-    });
-  const timeOfEpoch = (epoch: number) => osdMapTime(act.ceph, epoch, { signal: act.signal });
-  const found = await Promise.all(
-    latestOf(down.filter(({ isSuspect }) => isSuspect)).map(async (osd) => {
-      const { epoch, upEpoch, made } = osd;
-      if (world.ceph === undefined || made === undefined) return [];
-      const downAt = await timeOfEpoch(epoch);
-      if (downAt === undefined || downAt < made - clockSkewMs) return [];
-      if (downAt > made + replacedWithinMs) return [];
-      const hasSurvived = ((await timeOfEpoch(upEpoch)) ?? 0) > made;
-      return hasSurvived ? [] : [osd];
-    }),
-  );
-  const lost = [...down.filter(({ isRecorded }) => isRecorded), ...found.flat()];
-  return new Map(lost.map(({ daemon, epoch }) => [daemon, epoch]));
-}
-
-/** An OSD's Deployment, with the record of its loss if `epoch` is given. */
-export function withLoss(
-  deployment: Named<Deployment>,
-  epoch: number | undefined,
-): Named<Deployment> {
-  if (epoch === undefined) return deployment;
-  const { metadata } = deployment;
-  const annotations = { ...metadata.annotations, [lostByUpdateAnnotation]: String(epoch) };
-  return { ...deployment, metadata: { ...metadata, annotations } };
-}
-
-/**
- * The last OSDs to go down, and the last ones to get their change: a failed node may come later in
- * the first order, and the cure of long-dead OSDs in the second.
- */
-function latestOf<T extends { readonly epoch: number; readonly made: number | undefined }>(
-  all: readonly T[],
-): T[] {
-  const last = new Set([
-    ...all.toSorted((a, b) => b.epoch - a.epoch).slice(0, mostChecked),
-    ...all.toSorted((a, b) => (b.made ?? 0) - (a.made ?? 0)).slice(0, mostChecked),
-  ]);
-  return [...last];
-}
-
 /**
  * Those that were running until their update or since: others were down before, and prove nothing.
- * If there are many, only the latest ones.
+ * If there are many, the last ones to go down and the last ones to get their change: a failed node
+ * may come later in the first order, and the cure of long-dead OSDs in the second.
  */
 async function downWithChange(
   world: World,
@@ -181,8 +91,12 @@ async function downWithChange(
     epoch: epochs.get(state.daemon) ?? 0,
     made: changedAt(world, state.daemon),
   }));
+  const last = new Set([
+    ...all.toSorted((a, b) => b.epoch - a.epoch).slice(0, mostChecked),
+    ...all.toSorted((a, b) => (b.made ?? 0) - (a.made ?? 0)).slice(0, mostChecked),
+  ]);
   const found = await Promise.all(
-    latestOf(all).map(async ({ state, epoch, made }) => {
+    [...last].map(async ({ state, epoch, made }) => {
       if (world.ceph === undefined || epoch === 0 || made === undefined) return [];
       const downAt = await osdMapTime(act.ceph, epoch, { signal: act.signal });
       if (downAt === undefined || made - downAt >= replacedWithinMs) return [];

@@ -9,8 +9,6 @@ export type OsdHold =
       readonly type: "othersLost";
       readonly lost: readonly { readonly daemon: string; readonly trouble?: Trouble | undefined }[];
     }
-  /** OSDs that an earlier update has taken down are starting with this change. */
-  | { readonly type: "othersGoFirst" }
   /** Its new Pod may not get its passphrase. */
   | { readonly type: "passphrase" }
   /** Ceph has not updated its PG states since the last change. */

@@ -38,7 +38,7 @@ import { risingPools } from "../../storage/rising-pools.ts";
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
 import { fieldsOfOsd } from "../trouble.ts";
-import { brakedOsds, deploymentOf, findLostEarlier, type LostEarlier, withLoss } from "./brake.ts";
+import { brakedOsds, deploymentOf } from "./brake.ts";
 import type { OsdHold } from "./hold.ts";
 
 /**
@@ -107,24 +107,18 @@ export async function rollOutOsds(
     mayChange,
     versions: world.ceph?.versions,
   });
-  const hasChange = (id: number) => {
+  const stuck = await findStuck(world, act, dump, (id) => {
     const daemon = built.find((each) => each.daemon === `osd.${id}`);
     return (
       daemon !== undefined &&
       isOutdated(world, daemon.daemon, daemon.build(followed.imageFor(daemon.daemon)))
     );
-  };
-  const stuck = await findStuck(world, act, dump, hasChange);
-  const lostEarlier = await findLostEarlier(world, act, dump, hasChange);
-  const recorded = built.map(({ daemon, build }) => ({
-    daemon,
-    build: (image: BuiltImage) => withLoss(build(image), lostEarlier.get(daemon)),
-  }));
+  });
   const moved = findMoved(world, wanted);
   const due = new Set(
     wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`),
   );
-  const rollout = await rollOut<OsdHold>(world, act, recorded, {
+  const rollout = await rollOut<OsdHold>(world, act, built, {
     type: osdType,
     ruleField: ruleFieldOf(context, "osd"),
     ...followed,
@@ -142,7 +136,7 @@ export async function rollOutOsds(
       if (osd !== undefined) await nextLockboxKey(act, osd, rotation);
     },
     choose: (candidates, states) =>
-      choose(world, act, { candidates, states, wanted, dump, lockedOut, lostEarlier }),
+      choose(world, act, { candidates, states, wanted, dump, lockedOut }),
     excludeEvictions: (batch) =>
       closeBudgetForStop(world, act, { name: names.osdBudget, app: apps.osd }, batch),
   });
@@ -184,7 +178,6 @@ async function nextLockboxKey(
 interface Choosing extends Pick<RolloutInput, "wanted" | "dump" | "lockedOut"> {
   readonly candidates: readonly string[];
   readonly states: readonly DaemonState[];
-  readonly lostEarlier: LostEarlier;
 }
 
 const awaitsCure = ({ lacks, serves, trouble }: DaemonState): boolean =>
@@ -193,7 +186,7 @@ const awaitsCure = ({ lacks, serves, trouble }: DaemonState): boolean =>
 async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
   const neverOkToStop = new Map<string, OsdHold>([
     ...[...asked.lockedOut].map((daemon) => [daemon, { type: "passphrase" }] as const),
-    ...(await brakedOsds(world, act, asked.states, asked.dump, asked.lostEarlier)),
+    ...(await brakedOsds(world, act, asked.states, asked.dump)),
   ]);
   const choosing = {
     ...asked,

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   ConfigMap,
   Deployment,
@@ -27,7 +28,7 @@ const noticedAfterMs = minute;
 export function watchNeeds(life: Life): Watcher {
   const broken: string[] = [];
   const lasted = new Map<string, number>();
-  /** The OSDs that were up when they got a bad update. */
+  /** The OSDs that were up when they got a bad update, and have got no further change since. */
   const victims = new Set<number>();
   let osds = new Map(life.ceph.osds);
   /** The pass that is under way when a shutdown begins cannot know of it. */
@@ -54,6 +55,10 @@ export function watchNeeds(life: Life): Watcher {
           before?.metadata.deletionTimestamp === undefined
         )
           broken.push(...judgeStop(life, object));
+        // the promise holds for each change: with a further one, a lost OSD looks like a dead disk
+        if (kind === "Deployment" && type === "modified" && hangs(object) && hangs(before))
+          if (!isDeepStrictEqual(templateOf(object), templateOf(before)))
+            victims.delete(idOf(object));
         if (kind === "Deployment" && type === "modified" && hangs(object) !== hangs(before)) {
           const id = idOf(object);
           if (hangs(object) && life.ceph.osds.get(id)?.up === true) victims.add(id);
@@ -117,9 +122,9 @@ export function watchNeeds(life: Life): Watcher {
 /** Something that is so now, and for how many milliseconds it may stay so. */
 type Lasting = readonly [what: string, limitMs: number];
 
+const templateOf = (object?: SimObject) => (object as Deployment | undefined)?.spec?.template;
 const hangs = (object?: SimObject) =>
-  (object as Deployment | undefined)?.spec?.template.metadata?.annotations?.[hangsAnnotation] !==
-  undefined;
+  templateOf(object)?.metadata?.annotations?.[hangsAnnotation] !== undefined;
 const idOf = ({ metadata }: Pick<Pod, "metadata">) => Number(metadata.labels?.["ceph-osd-id"]);
 const hasJustFailed = (life: Life) => life.now - life.failedAt < noticedAfterMs;
 const domainOf = ({ site }: Life, { location }: SimOsd) =>

@@ -105,6 +105,11 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
       { ...deed("maintenance", 2 * minute), which: 4 },
     ],
   },
+  "a further change after a bad one": {
+    site: { ...site, nodes: 5, osdsEach: 2 },
+    deeds: [deed("badUpdate", 0, 3 * hour), deed("update")],
+    turns: ["looks", "rests", "rests"],
+  },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a node that fails": { deeds: [deed("nodeFails")] },
 };

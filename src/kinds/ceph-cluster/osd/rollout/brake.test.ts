@@ -61,6 +61,28 @@ test("a correction reaches the lost OSDs that are out, before it stops one that 
   expect(await osdsOf(world, "bad")).toEqual(["runs"]);
 });
 
+test("a further change that does not cure the lost OSDs costs two more, and then stops", async () => {
+  const world = await createSettledWorld({
+    nodes: 6,
+    devices: Object.fromEntries(nodes.map((node) => [node, ["sdb", "sdc"]])),
+  });
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.annotations?.["team"] === "bad" ? { type: "crash", exitCode: 1 } : undefined,
+  );
+  await edit(world, withTeam("bad"));
+  await live(world, 2100);
+  expect(await osdsOf(world, "bad")).toEqual(["lost", "lost"]);
+
+  await edit(world, { resources: { osd: { requests: { memory: "3Gi" } } } });
+  await live(world, 2700);
+
+  expect(await osdsOf(world, "bad")).toEqual(["lost", "lost", "lost", "lost"]);
+  expect(await world.condition("Progressing")).toMatchObject({
+    status: "False",
+    message: expect.stringContaining("OSDs updated earlier did not come back"),
+  });
+});
+
 test("the brake does not hold back the cure of an OSD that is out", async () => {
   const world = await braked();
   const cured = "rook-ceph-osd-2";

@@ -62,7 +62,11 @@ function sightOf(
     : typedStore(sim.store)
         .list(Pod, namespace)
         .filter(({ spec }) => spec?.nodeName === nodeName);
-  const ofOsds = neighbours.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
+  // an evicted Pod remains on its node, while its OSD may run on another
+  const ofOsds = neighbours.filter(
+    ({ metadata, status }) =>
+      metadata.labels?.["app"] === "rook-ceph-osd" && status?.phase === "Running",
+  );
   const version = versionOfImage(image) ?? "";
   return {
     node: nodeName,

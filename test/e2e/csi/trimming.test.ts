@@ -47,6 +47,7 @@ const MiB = 2 ** 20;
 const freed = 40;
 let reader: Reader;
 let withoutTrimming: ClusterValues;
+let clusterReadyAt: number;
 
 /** Runs the commands of a section, and expects the output that the page shows for each. */
 async function follow(section: string): Promise<void> {
@@ -184,6 +185,7 @@ beforeAll(async () => {
     `helm install rook-ceph-cluster charts/rook-ceph-cluster -n ${namespace} -f my-values.yaml`,
   );
   await whenSmallClusterIsReady();
+  clusterReadyAt = Date.now();
   for (const name of ["database", "unmounted"]) await claim(name);
   await Promise.all([deployToolbox(), mount("database", "unmounted")]);
 });
@@ -245,6 +247,9 @@ test("the operator fences a dead node, and the fence lasts until the node's rebo
   expect(await addressesOfUser("client.csi-rbd-node")).toContain(controllerPod?.status?.podIP);
   // a node that was cut off then tries its connections again within seconds, and not minutes
   await kernelNode.run("echo 5000 >/proc/sys/net/ipv4/tcp_rto_max_ms");
+  // the operator takes a node that is missed within 2 minutes of the mons' start for one that boots
+  // after a power cut
+  await rest(Math.max(0, clusterReadyAt + 80_000 - Date.now()));
   await kernelNode.setLink("down");
   const fence = await eventually(
     "the operator and the driver have fenced the node",

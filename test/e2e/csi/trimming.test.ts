@@ -43,8 +43,10 @@ const page = "docs/storage/scheduled-trimming.md";
 const placeholders = { CLASS: "ceph-block", "0 3 * * 0": "@every 15s" };
 const slowly = { seconds: 240, everyMs: 3000 };
 const MiB = 2 ** 20;
-/** MiB that a file of 64 MiB must free. Objects that keep other data count whole. */
+/** MiB that a file of 64 MiB must free. The file systems' own data grows meanwhile. */
 const freed = 40;
+/** MiB of the file in the volume `unmounted` and of one other. */
+const twoFiles = 2 * 64;
 let reader: Reader;
 let withoutTrimming: ClusterValues;
 let clusterReadyAt: number;
@@ -112,11 +114,15 @@ const writeFile = (volume: string) =>
   inApp(`tr '\\0' x </dev/zero | dd of=/${volume}/file bs=1M count=64 iflag=fullblock conv=fsync`);
 const deleteFile = (volume: string) => inApp(`rm /${volume}/file; sync`);
 
-/** Waits until the image has shrunk by the file. A failure lists what the jobs have reported. */
-async function whenFreed(volume: string, before: number): Promise<void> {
-  const isFreed = async () => expect(await usedBy(volume)).toBeLessThan(before - freed);
+/**
+ * Waits until the pool holds only the file of the volume `unmounted`. The usage of an image would
+ * not show that: it counts the holes that trimming leaves inside an object. A failure lists what
+ * the jobs have reported.
+ */
+async function whenFreed(): Promise<void> {
+  const isFreed = async () => expect(await stored()).toBeLessThan(twoFiles - freed);
   try {
-    await eventually(`the file's space in ${volume} is free`, isFreed, slowly);
+    await eventually("the file's space is free", isFreed, slowly);
   } catch (error) {
     const columns = "JOB:.metadata.name,RESULT:.status.result,WHY:.status.conditions[*].message";
     const jobs = await kubectl(["get", "reclaimspacejobs", `-o=custom-columns=${columns}`]);
@@ -126,9 +132,11 @@ async function whenFreed(volume: string, before: number): Promise<void> {
 
 async function expectTrimming(volume: string): Promise<void> {
   await writeFile(volume);
-  const before = await usedBy(volume);
+  await eventually("Ceph has counted the file", async () =>
+    expect(await stored()).toBeGreaterThan(twoFiles),
+  );
   await deleteFile(volume);
-  await whenFreed(volume, before);
+  await whenFreed();
 }
 
 async function expectTurnedOff(): Promise<void> {
@@ -208,25 +216,16 @@ test("a deleted file keeps its space until trimming is turned on with Helm", asy
 
   // longer than the interval of the schedule
   await rest(20_000);
-  const before = await usedBy("database");
-  const inPool = await stored();
-  expect(before).toBeGreaterThan(64);
-  expect(inPool).toBeGreaterThan(2 * 64);
+  const before = await stored();
+  expect(before).toBeGreaterThan(twoFiles);
 
   await writeValues(withTrimming(withoutTrimming));
   await follow("Turn trimming on with Helm");
 
-  await whenFreed("database", before);
-  await eventually("Ceph counts less in the pool", async () =>
-    expect(await stored()).toBeLessThan(inPool - freed),
-  );
+  await whenFreed();
   await eventually("the page's checks pass", () => follow("Verify that trimming works"), slowly);
   expect(await inApp("dd if=/database/kept iflag=direct status=none")).toBe("kept\n");
-  const after = await usedBy("database");
-  const left = await stored();
-  process.stdout.write(
-    `MiB in the image: ${before} to ${after}; in the pool: ${inPool} to ${left}\n`,
-  );
+  process.stdout.write(`MiB in the pool: ${before} before, and ${await stored()} after\n`);
 });
 
 test("a volume that is not mounted keeps the space, although its job succeeds", async () => {
@@ -296,7 +295,8 @@ test("the operator fences a dead node, and the fence lasts until the node's rebo
   await eventually("the taint and the fence are removed", isInService, slowly);
 });
 
-test("after that reboot, a PVC that is newer than the schedule is trimmed too", async () => {
+test("after a restart of the controller, the node's new sidecar trims a new PVC", async () => {
+  await follow("Restart the controller when a sidecar's Pod was replaced");
   await claim("new");
   await mount("database", "new");
 
@@ -331,13 +331,12 @@ test("kubectl turns trimming on, and changes the schedule of existing PVCs", asy
 
 test("kubectl turns trimming off, and removes all of csi-addons", async () => {
   await follow("Turn trimming off with kubectl");
+  await expectTurnedOff();
+
   await follow("Remove the csi-addons controller");
 
   expect(await kubectl(["get", "crds,namespaces,clusterroles", "-o", "name"])).not.toMatch(
     /csi-?addons/,
-  );
-  expect(await kubectl(["get", "-n", namespace, "pods", "-o", "yaml"])).not.toContain(
-    "k8s-sidecar",
   );
   expect(await inApp("dd if=/database/kept iflag=direct status=none")).toBe("kept\n");
 });

@@ -78,6 +78,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Turn trimming on with Helm": "test/e2e/csi/trimming.test.ts",
     "Turn trimming on with kubectl": "test/e2e/csi/trimming.test.ts",
     "Verify that trimming works": "test/e2e/csi/trimming.test.ts",
+    "Restart the controller when a sidecar's Pod was replaced": "test/e2e/csi/trimming.test.ts",
     "Turn trimming off with Helm": "test/e2e/csi/trimming.test.ts",
     "Turn trimming off with kubectl": "test/e2e/csi/trimming.test.ts",
     "Remove the csi-addons controller": "test/e2e/csi/trimming.test.ts",

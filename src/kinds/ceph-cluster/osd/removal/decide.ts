@@ -1,4 +1,6 @@
 import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
+import type { PgCount } from "../../../../ceph/commands/pg.ts";
+import { areAllActive } from "../../../../ceph/pg-copies.ts";
 
 /**
  * `replace`: a new disk takes the id. `remove`: the id is purged. `migrate`: the same disk gets a
@@ -68,12 +70,11 @@ export function decideRemoval({
   return job.state === "suspended" ? "wipe" : "awaitWipe";
 }
 
+const isDegraded = ({ state_name }: PgCount) => state_name.split("+").includes("degraded");
+
 /** Whether a PG may need objects from an OSD that no longer serves it. */
 export function mayLackObjects(pgs: CopyFacts["pgs"]): boolean {
-  return pgs.some(({ state_name }) => {
-    const words = state_name.split("+");
-    return !words.includes("active") || words.includes("degraded");
-  });
+  return !areAllActive(pgs) || pgs.some(isDegraded);
 }
 
 /** Why an OSD may hold the only copy of some data. */
@@ -97,12 +98,10 @@ export function lossRiskOf({
   poolSizes,
   isUp,
 }: CopyFacts): LossRisk | undefined {
-  const states = pgs.map(({ state_name }) => state_name.split("+"));
   if (!hasMgr) return "noMgr";
   if (poolSizes.includes(1)) return "oneCopy";
-  if (states.some((words) => !words.includes("active") || words.includes("stale")))
-    return "inactive";
+  if (!areAllActive(pgs)) return "inactive";
   if (healthChecks.includes("OBJECT_UNFOUND")) return "unfound";
   // such a PG may be active only because of this OSD
-  return isUp && states.some((words) => words.includes("degraded")) ? "degraded" : undefined;
+  return isUp && pgs.some(isDegraded) ? "degraded" : undefined;
 }

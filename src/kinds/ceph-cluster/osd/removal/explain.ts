@@ -58,8 +58,11 @@ const risks: Readonly<Record<LossRisk, string>> = {
 function sayStalled(
   { id }: PlacedOsd,
   goal: RemovalGoal,
-  { risk, pools, isUp }: Extract<RemovalStage, { type: "draining" }>,
+  { risk, pools, isUp, pgsLeft }: Extract<RemovalStage, { type: "draining" }>,
 ): string {
+  // its PGs have other OSDs, so neither a further disk nor fewer copies would end the wait
+  if (pgsLeft === 0)
+    return `osd.${id} keeps running until all PGs are active and none is degraded; keep its disk, and if other OSDs are down, bring them back or replace them`;
   const ofPools =
     pools.length === 0
       ? ""

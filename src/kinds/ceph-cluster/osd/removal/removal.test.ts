@@ -150,7 +150,7 @@ describe("the replacement of an OSD", () => {
     );
   });
 
-  test.each(["peering", "active+recovery_wait+degraded"])(
+  test.each(["peering", "stale+active+clean", "active+recovery_wait+degraded"])(
     "keeps it running while a PG is %s, although Ceph calls it safe to destroy",
     async (name) => {
       const world = await osdWorld(four, all);
@@ -164,6 +164,9 @@ describe("the replacement of an OSD", () => {
       await request(world, "replace", id);
 
       expect(inCeph(world, id)).toMatchObject({ up: true, in: false });
+      const message = await readiness(world);
+      expect(message).toContain(`osd.${id} keeps running until all PGs are active`);
+      expect(message).not.toMatch(/--force|add a disk/);
 
       isRecovered = true;
       await rest(world, 6);

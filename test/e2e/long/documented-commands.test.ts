@@ -174,7 +174,7 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
     const node =
       tree.nodes.find(({ type, children }) => type === "host" && children?.includes(1) === true)
         ?.name ?? "no node has osd.1";
-    const [empty = "", stop = "", purge = "", ...rest] = commandsOf(
+    const [empty = "", stop = "", check = "", purge = "", ...rest] = commandsOf(
       "docs/disks/replace.md",
       "Remove an OSD manually",
     );
@@ -185,7 +185,11 @@ describe("the commands of the pages, on three nodes with two disks each", () => 
       spec?.template.spec?.containers[0]?.env?.find(({ name }) => name === "ROOK_BLOCK_PATH")
         ?.value ?? "";
     await reader.do(stop);
-    await eventually("the OSD is down, and purged", () => reader.do(purge));
+    await eventually("the OSD is down", async () =>
+      expect(await ceph("osd", "stat")).toMatchObject({ num_up_osds: 5 }),
+    );
+    await eventually("the stopped OSD is safe to destroy", () => reader.do(check));
+    await reader.do(purge);
     await reader.do(filledIn(rest.join("\n"), { node2: node }));
     // the new disk has another name, and takes the place of the old one
     const { storage } = (await getObject<CephCluster>(namespace, "cephcluster", clusterName)).spec;

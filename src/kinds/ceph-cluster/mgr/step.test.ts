@@ -27,6 +27,35 @@ test("an update does not restart the standby that an evicted mgr is about to nee
   expect((await world.kube.get(Deployment, standby))?.spec).toEqual(before?.spec);
 });
 
+test("an update does not restart a standby while a surplus mgr is about to hand over", async () => {
+  const world = await ready();
+  const key = { namespace, name: "rook-ceph" };
+  await world.kube.mergePatch(CephCluster, key, { spec: { mgr: { count: 3 } } });
+  await world.settle();
+  for (const who of ["a", "b"]) await world.ceph.admin().command({ prefix: "mgr fail", who });
+  await world.settle();
+  expect(await world.ceph.admin().command({ prefix: "mgr stat" })).toMatchObject({
+    active_name: "c",
+  });
+  const standbys = () =>
+    Promise.all(
+      ["a", "b"].map(
+        async (id) =>
+          (await world.kube.get(Deployment, { namespace, name: `rook-ceph-mgr-${id}` }))?.spec,
+      ),
+    );
+  const before = await standbys();
+  const [evicted] = await world.kube.list(Pod, { labels: { mgr: "c" } });
+  cordon(typedStore(world.sim.store), evicted?.spec?.nodeName ?? "", true);
+  const resources = { mgr: { limits: { cpu: "2" } } };
+  await world.kube.mergePatch(CephCluster, key, { spec: { mgr: { count: 2 }, resources } });
+  await world.kube.delete(Pod, { namespace, name: evicted?.metadata.name ?? "" });
+
+  await world.reconcile(key);
+
+  expect(await standbys()).toEqual(before);
+});
+
 test("an update keeps the active mgr while the mons list the standby's former process", async () => {
   const world = await ready();
   const key = { namespace, name: "rook-ceph" };

@@ -196,7 +196,7 @@ export const mutants = [
     find: "if (isLeaving) return false;",
     put: "",
     test: "src/kinds/ceph-cluster/mgr/step.test.ts",
-    named: "an evicted mgr",
+    named: "a surplus mgr is about to hand over",
   },
   {
     name: "update-restarts-osds",

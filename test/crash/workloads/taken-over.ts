@@ -108,6 +108,14 @@ export const takenOverWorkloads: readonly Workload[] = [
       onlyCollectorsSeen(/^watch:freeze:3$/, 2),
       onlyCollectorsSeen(/^watch:freeze:([4-9]|1[01])$/, 3),
     ],
+    mayDiffer: {
+      what: /^(added|deleted) ((Job|Pod) rook-ceph\/rook-ceph-detect-version-node\d|Pod rook-ceph\/rook-ceph-mgr-[ab])$/,
+      under: /^watch:freeze:/,
+      times: 1,
+      why:
+        "an old view may show no daemon that needs a node's trial, which then ends and runs again; " +
+        "and a mgr that has no Pod gets its labels back at once, and its image later",
+    },
   },
   editEvery(Service, (service) =>
     relabelled({ ...service, spec: { ...service.spec, selector: { app: "another" } } }),

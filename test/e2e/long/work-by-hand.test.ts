@@ -104,6 +104,12 @@ test("a pool's size that a user has changed returns, with a line in the log and 
   const listed = await reader.follow("docs/operate/read-the-log.md", "List the operator's changes");
   expect(listed).toContain("CephBlockPool/images  Changed Ceph  osd pool set pool=images var=size");
   expect(await ceph("osd", "pool", "get", "images", "size")).toMatchObject({ size: 3 });
+  // the operator has closed the budget while min_size rose, and logs its opening in a later pass
+  await eventually("the OSDs' budget allows an eviction again", async () =>
+    expect(await getObject(namespace, "pdb", "rook-ceph-osd")).toMatchObject({
+      spec: { maxUnavailable: 1 },
+    }),
+  );
 }, 500_000);
 
 test("an operator of another namespace changes nothing, and the cluster at rest logs nothing", async () => {

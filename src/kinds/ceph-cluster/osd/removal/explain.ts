@@ -33,12 +33,19 @@ export function sayRemovals(world: World, { underWay, queued, waiting }: Removal
     ...first.map((each) => `${verbs[each.goal]} osd.${each.osd.id}: ${sayStage(world, each)}`),
     ...(others.length === 0 ? [] : [`and ${others.length} more OSDs`]),
     ...(queued.length === 0 ? [] : [`${queued.length} more to migrate`]),
-    ...underWay
-      .flatMap(({ osd, goal, stage }) =>
-        stage.type === "draining" && !isMoving(world) ? [sayStalled(osd, goal, stage)] : [],
-      )
-      .slice(0, 1),
+    ...underWay.flatMap((each) => sayAdvice(world, each)).slice(0, 1),
   ].join("; ");
+}
+
+/** Why the count of PGs of a draining OSD does not fall, and what to do; empty while it falls. */
+function sayAdvice(world: World, { osd, goal, stage }: Removal): string[] {
+  if (stage.type !== "draining") return [];
+  // its PGs have other OSDs, so neither a further disk nor fewer copies would end the wait
+  if (stage.pgsLeft === 0)
+    return [
+      `osd.${osd.id} keeps running until all PGs are active and none is degraded; keep its disk, and if other OSDs are down, bring them back or replace them`,
+    ];
+  return isMoving(world) ? [] : [sayStalled(osd, goal, stage)];
 }
 
 function sayAwaited(world: World, [first]: Removals["waiting"]): string {
@@ -58,11 +65,8 @@ const risks: Readonly<Record<LossRisk, string>> = {
 function sayStalled(
   { id }: PlacedOsd,
   goal: RemovalGoal,
-  { risk, pools, isUp, pgsLeft }: Extract<RemovalStage, { type: "draining" }>,
+  { risk, pools, isUp }: Extract<RemovalStage, { type: "draining" }>,
 ): string {
-  // its PGs have other OSDs, so neither a further disk nor fewer copies would end the wait
-  if (pgsLeft === 0)
-    return `osd.${id} keeps running until all PGs are active and none is degraded; keep its disk, and if other OSDs are down, bring them back or replace them`;
   const ofPools =
     pools.length === 0
       ? ""

@@ -12,6 +12,7 @@ import {
 } from "../../../../../test/support/osd-world.ts";
 import type { TestWorld } from "../../../../../test/support/test-world.ts";
 import { CephError } from "../../../../ceph/ceph-error.ts";
+import type { CephStatus } from "../../../../ceph/commands/cluster.ts";
 import type { OsdMap } from "../../../../ceph/commands/osd.ts";
 import {
   Deployment,
@@ -150,29 +151,36 @@ describe("the replacement of an OSD", () => {
     );
   });
 
-  test.each(["peering", "stale+active+clean", "active+recovery_wait+degraded"])(
-    "keeps it running while a PG is %s, although Ceph calls it safe to destroy",
-    async (name) => {
-      const world = await osdWorld(four, all);
-      const [id = -1] = await idsOn(world, "node4");
-      let isRecovered = false;
-      world.ceph.surround(({ prefix }, run) =>
-        prefix === "pg stat" && !isRecovered
-          ? { pg_ready: true, pg_summary: { num_pg_by_state: [{ name, num: 1 }] } }
-          : run(),
-      );
-      await request(world, "replace", id);
+  test.each([
+    "peering",
+    "stale+active+clean",
+    "active+recovery_wait+degraded",
+    "active+recovering+degraded",
+  ])("keeps it running while a PG is %s, although Ceph calls it safe to destroy", async (name) => {
+    const world = await osdWorld(four, all);
+    const [id = -1] = await idsOn(world, "node4");
+    let isRecovered = false;
+    world.ceph.surround(({ prefix }, run) => {
+      const answer = run();
+      if (isRecovered) return answer;
+      if (prefix === "pg stat")
+        return { pg_ready: true, pg_summary: { num_pg_by_state: [{ name, num: 1 }] } };
+      if (prefix !== "status") return answer;
+      const status = answer as CephStatus;
+      const pgmap = { ...status.pgmap, pgs_by_state: [{ state_name: name, count: 1 }] };
+      return { ...status, pgmap };
+    });
+    await request(world, "replace", id);
 
-      expect(inCeph(world, id)).toMatchObject({ up: true, in: false });
-      const message = await readiness(world);
-      expect(message).toContain(`osd.${id} keeps running until all PGs are active`);
-      expect(message).not.toMatch(/--force|add a disk/);
+    expect(inCeph(world, id)).toMatchObject({ up: true, in: false });
+    const message = await readiness(world);
+    expect(message).toContain(`osd.${id} keeps running until all PGs are active`);
+    expect(message).not.toMatch(/--force|add a disk/);
 
-      isRecovered = true;
-      await rest(world, 6);
-      expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
-    },
-  );
+    isRecovered = true;
+    await rest(world, 6);
+    expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
+  });
 
   test("names the pool that holds up its removal, and offers no force", async () => {
     const world = await osdWorld(three, all);

@@ -213,6 +213,7 @@ describe("the page on replacing a disk", () => {
     expect(await reader.do(`${capacity.trim()} || true`)).toContain("The data has nowhere to go");
 
     await reader.do(annotate);
+    await untilMessageSays("cannot take all copies of pool");
     await untilMessageSays("accept fewer copies");
     await reader.do(stop);
     await untilMessageSays("it is down");

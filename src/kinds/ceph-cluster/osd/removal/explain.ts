@@ -45,7 +45,10 @@ function sayAdvice(world: World, { osd, goal, stage }: Removal): string[] {
     return [
       `osd.${osd.id} keeps running until all PGs are active and none is degraded; keep its disk, and if other OSDs are down, bring them back or replace them`,
     ];
-  return isMoving(world) ? [] : [sayStalled(osd, goal, stage)];
+  // The mgr reports remapped PGs some seconds after an OSD is out. Until then, a removal that will
+  // end without help looks as if no data moved.
+  const isTooEarly = stage.isUp && stage.pools.length === 0 && stage.risk === undefined;
+  return isMoving(world) || isTooEarly ? [] : [sayStalled(osd, goal, stage)];
 }
 
 function sayAwaited(world: World, [first]: Removals["waiting"]): string {
@@ -75,7 +78,7 @@ function sayStalled(
   if (risk !== undefined)
     return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
   // no disk follows a removed one, so the copies would be missing for good
-  if (goal === "remove" && isUp && pools.length > 0) {
+  if (goal === "remove" && isUp) {
     const forMgrs = pools.includes(poolOfMgrs) ? `, for ${poolOfMgrs} in ${sayBuiltinMgr}` : "";
     return `${stalled}, or lower replicated.size${forMgrs}`;
   }

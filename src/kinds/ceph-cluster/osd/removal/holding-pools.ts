@@ -6,10 +6,15 @@ import { inactiveSeconds } from "../../../../reconcile/health/observe.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
 
+/** A PG in this state has a target with room, and moves when it is its turn. */
+const isQueued = (state: string) =>
+  /(backfill|recovery)_wait/.test(state) && !/toofull/.test(state);
+
 /** Whether Ceph moves the data of any PG now, or is about to. */
 export const isMoving = ({ ceph }: World) =>
-  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) =>
-    /backfilling|recovering|peering|activating/.test(state_name),
+  ceph?.status.pgmap.pgs_by_state?.some(
+    ({ state_name }) =>
+      /backfilling|recovering|peering|activating/.test(state_name) || isQueued(state_name),
   );
 
 /**

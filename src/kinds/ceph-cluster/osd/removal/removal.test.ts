@@ -182,6 +182,40 @@ describe("the replacement of an OSD", () => {
     expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
   });
 
+  test.each(["replace", "remove"] as const)(
+    "gives no advice to %s it while the mgr reports no PG that stays on it",
+    async (goal) => {
+      const world = await osdWorld(three, all);
+      // the mgr learns of remapped PGs some seconds after the OSD is out
+      world.ceph.surround(({ prefix }, run) =>
+        prefix === "pg ls-by-osd" ? { pg_ready: true } : run(),
+      );
+      await request(world, goal, 1);
+
+      const message = await readiness(world);
+      expect(message).toContain("osd.1: 1 PGs are left to move");
+      expect(message).not.toMatch(/no data is moving|--force/);
+    },
+  );
+
+  test.each([
+    ["active+remapped+backfill_wait", false],
+    ["active+recovery_wait+remapped", false],
+    ["active+remapped+backfill_wait+backfill_toofull", true],
+  ])("with a PG that is %s, advises to add a disk: %s", async (state_name, advises) => {
+    const world = await osdWorld(three, all);
+    world.ceph.surround(({ prefix }, run) => {
+      if (prefix !== "status") return run();
+      const status = run() as CephStatus;
+      return { ...status, pgmap: { ...status.pgmap, pgs_by_state: [{ state_name, count: 1 }] } };
+    });
+    await request(world, "replace", 1);
+
+    const message = await readiness(world);
+    expect(message).toContain("osd.1: 1 PGs are left to move");
+    expect(message.includes("add a disk")).toBe(advises);
+  });
+
   test("names the pool that holds up its removal, and offers no force", async () => {
     const world = await osdWorld(three, all);
     await world.ceph.admin().command({ prefix: "osd pool create", pool: "fits", size: 2 });

@@ -279,9 +279,12 @@ function renderBriefly(problems: readonly ToldProblem[], page: Page): string {
     const { severity, summary, code } = problem;
     const whole = clean(summary) + tagOf(problem);
     const end = `… [${code}]`;
+    // the end of the line has the code, so a line without room does not repeat it
+    const brief = clean(summary).replace(` ${code}:`, ":");
+    const fitting = [whole, `${brief} [${code}]`].find((text) => text.length <= room);
     return row(
       severity.toUpperCase(),
-      whole.length <= room ? whole : whole.slice(0, Math.max(room - end.length, 0)) + end,
+      fitting ?? brief.slice(0, Math.max(room - end.length, 0)) + end,
       page,
       styles[severity],
     );

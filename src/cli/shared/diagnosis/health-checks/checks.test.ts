@@ -16,6 +16,8 @@ import { sayCommand } from "../../../../daemons/diagnosis/advice.ts";
 import { Deployment } from "../../../../kube/index.ts";
 import { cephFacts } from "../../../../simceph/ceph-facts.ts";
 import { exitCodeOf } from "../../../commands/status/verdict.ts";
+import { plainScreen } from "../../../frame/terminal.ts";
+import { renderStatus } from "../screen.ts";
 import { isRepairSafe } from "./repair.ts";
 import { healthChecks } from "./table.ts";
 
@@ -110,6 +112,17 @@ describe("a health check in the status", () => {
     ["MGR_DOWN", "no active mgr", /Pods are ready.*MTU/],
   ])("%s has the remedy that fits the facts: %s", async (code, message, remedy) => {
     expect(remediesOf(await statusWith([code, message]))).toMatch(remedy);
+  });
+
+  test("keeps its message, and has its code once, if the screen has only a line for it", async () => {
+    const status = await statusWith(
+      ["MON_DISK_CRIT", "mon a is very low on available space"],
+      ["AUTH_INSECURE_CLIENT_KEY_TYPE", "4 auth client entities with insecure key types"],
+    );
+
+    expect(renderStatus(status, { ...plainScreen, height: 10 })).toMatch(
+      /^WARNING +Ceph reports: 4 auth client entitie.*… \[AUTH_INSECURE_CLIENT_KEY_TYPE\]$/m,
+    );
   });
 
   test("shows the first lines of its detail, and where its daemons run", async () => {

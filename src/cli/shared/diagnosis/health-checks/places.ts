@@ -10,7 +10,7 @@ import { boundTo } from "../../../../daemons/pod/pods.ts";
 import { osdOfDeployment } from "../../../../kinds/ceph-cluster/for-commands.ts";
 import { daemonTypes } from "../../../../kinds/index.ts";
 import type { Deployment, KubeObject, Pod, Stored } from "../../../../kube/index.ts";
-import { sayObjects } from "../../../../text.ts";
+import { counted, sayObjects } from "../../../../text.ts";
 import { shorten } from "../../findings/shorten.ts";
 import { type Mentioned, nameOf, pgIn } from "./mentions.ts";
 import { type CheckFacts, mostShown } from "./observe.ts";
@@ -73,7 +73,7 @@ export function formatLines(facts: CheckFacts, lines: readonly string[]): string
     return pool === undefined ? short : `${short} (pool ${visible(pool.pool_name)})`;
   });
   return lines.length > mostShown
-    ? [...shown, `and ${lines.length - mostShown} more lines`]
+    ? [...shown, `and ${counted(lines.length - mostShown, "more line")}`]
     : shown;
 }
 

@@ -186,6 +186,17 @@ describe("the notes after the installation", () => {
     expect(await notesOf("rook-ceph-cluster")).toContain("the CSI drivers need ceph-csi-operator");
   });
 
+  test("say whether an uninstall destroys the data", async () => {
+    const confirmed = { "cephClusterSpec.cleanupPolicy.confirmation": "yes-really-destroy-data" };
+    const warning = "permanently destroys all its data";
+
+    expect(await notesOf("rook-ceph-cluster", confirmed)).toContain(warning);
+    expect(await notesOf("rook-ceph-cluster")).not.toContain(warning);
+    expect(await notesOf("rook-ceph-cluster", { ...confirmed, keepStorage: true })).not.toContain(
+      warning,
+    );
+  });
+
   test("name the ServiceMonitor of the drivers, which selects nothing", async () => {
     expect(
       withoutEffect(await notesOf("rook-ceph", { "csi.serviceMonitor.enabled": true })),

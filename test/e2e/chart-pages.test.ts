@@ -78,6 +78,14 @@ test.each([
   expect(objects).toMatchObject({ "CephCluster rook-ceph": manifest });
 });
 
+test("docs/operate/resources.md removes the limit that the chart sets by default", async () => {
+  const [values] = documentsOf("docs/operate/resources.md", "Remove a request or a limit");
+  const limit = ["CephCluster rook-ceph", "spec", "resources", "osd", "limits", "memory"];
+
+  expect(await render()).toHaveProperty(limit);
+  expect(await render(values)).not.toHaveProperty(limit);
+});
+
 test("docs/operate/dedicated-nodes.md gives both node plugins the toleration", async () => {
   const [values = {}] = documentsOf(
     "docs/operate/dedicated-nodes.md",

@@ -33,6 +33,11 @@ export interface PlacedPg {
   readonly osds: readonly number[];
 }
 
+/** A placed PG with its state, such as `active+clean`. */
+export interface ReportedPg extends PlacedPg {
+  readonly state: string;
+}
+
 /** What stands in `up` and `acting` for a shard without an OSD. */
 export const noOsd = 2 ** 31 - 1;
 
@@ -44,7 +49,7 @@ export function irregularPgsOn(
   ceph: Ceph,
   osd: number,
   options: Omit<CephCommandOptions, "target">,
-): Promise<PlacedPg[]> {
+): Promise<ReportedPg[]> {
   return pgsOn(ceph, osd, options, ["degraded", "undersized", "remapped"]);
 }
 
@@ -54,18 +59,17 @@ export async function pgsOn(
   osd: number,
   options: Omit<CephCommandOptions, "target">,
   states?: readonly string[],
-): Promise<PlacedPg[]> {
+): Promise<ReportedPg[]> {
   const command = { prefix: "pg ls-by-osd", osd, ...(states && { states }) };
   const asked = ceph.command<PgList>(command, { ...options, target: "mgr" });
   const { pg_ready, pg_stats = [] } = (await orUndefined(asked, "EAGAIN")) ?? { pg_ready: true };
   if (pg_ready !== true)
     throw new CephError("EAGAIN", command.prefix, "the mgr does not know all PGs yet");
-  return pg_stats.map((pg) => ({ pgid: pg.pgid, osds: completeOsdsOf(pg) }));
+  return pg_stats.map((pg) => ({ pgid: pg.pgid, osds: completeOsdsOf(pg), state: pg.state }));
 }
 
 /** A PG of one pool. */
-export interface PoolPg extends PlacedPg {
-  readonly state: string;
+export interface PoolPg extends ReportedPg {
   /** The epoch of the OSD map in which it last became clean. */
   readonly lastEpochClean: number;
 }

@@ -6,16 +6,15 @@ import { inactiveSeconds } from "../../../../reconcile/health/observe.ts";
 import type { Act } from "../../pass/act.ts";
 import type { World } from "../../pass/world.ts";
 
-/** A PG in this state has a target with room, and moves when it is its turn. */
-const isQueued = (state: string) =>
-  /(backfill|recovery)_wait/.test(state) && !/toofull/.test(state);
+const movingState = /backfilling|recovering|peering|activating/;
+
+/** Whether a PG moves, or waits for its turn and has not been refused for lack of space. */
+const isOnItsWay = (state: string) =>
+  movingState.test(state) || (/(backfill|recovery)_wait/.test(state) && !/toofull/.test(state));
 
 /** Whether Ceph moves the data of any PG now, or is about to. */
 export const isMoving = ({ ceph }: World) =>
-  ceph?.status.pgmap.pgs_by_state?.some(
-    ({ state_name }) =>
-      /backfilling|recovering|peering|activating/.test(state_name) || isQueued(state_name),
-  );
+  ceph?.status.pgmap.pgs_by_state?.some(({ state_name }) => movingState.test(state_name));
 
 /**
  * The names of the pools whose PGs have not found another OSD than this one, which is out. Ceph is
@@ -31,7 +30,9 @@ export async function holdingPools(
   const pgs = isUp
     ? await orUndefined(irregularPgsOn(ceph, id, {}))
     : await orUndefined(undersizedPgs(ceph, inactiveSeconds));
-  const ids = new Set(pgs?.map(({ pgid }) => Number.parseInt(pgid, 10)));
+  // the mgr's states are newer than those of `ceph status`, so they can show data that moves
+  const held = pgs?.filter(({ state }) => !isOnItsWay(state));
+  const ids = new Set(held?.map(({ pgid }) => Number.parseInt(pgid, 10)));
   return pools
     .filter((pool) => ids.has(idOfPool(pool)))
     .map(({ pool_name }) => pool_name)

@@ -199,15 +199,16 @@ describe("the replacement of an OSD", () => {
   );
 
   test.each([
+    ["active+remapped+backfilling", false],
     ["active+remapped+backfill_wait", false],
     ["active+recovery_wait+remapped", false],
     ["active+remapped+backfill_wait+backfill_toofull", true],
-  ])("with a PG that is %s, advises to add a disk: %s", async (state_name, advises) => {
+  ])("if the mgr calls its PG %s, advises to add a disk: %s", async (state, advises) => {
     const world = await osdWorld(three, all);
     world.ceph.surround(({ prefix }, run) => {
-      if (prefix !== "status") return run();
-      const status = run() as CephStatus;
-      return { ...status, pgmap: { ...status.pgmap, pgs_by_state: [{ state_name, count: 1 }] } };
+      if (prefix !== "pg ls-by-osd") return run();
+      const answer = run() as { pg_stats?: object[] };
+      return { ...answer, pg_stats: answer.pg_stats?.map((pg) => ({ ...pg, state })) };
     });
     await request(world, "replace", 1);
 

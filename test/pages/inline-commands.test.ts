@@ -109,6 +109,9 @@ describe("a command in a sentence or table of the pages", () => {
     expect(
       commands.filter((command) => !tested.some((each) => `${each} `.startsWith(`${command} `))),
     ).toEqual([]);
-    expect([...commandsOf("ceph"), ...commandsOf("rbd")]).toEqual(expect.arrayContaining(tested));
+    const shown = [...commandsOf("ceph"), ...commandsOf("rbd")];
+    expect(shown.map((command) => command.replace("<name>", "myfs"))).toEqual(
+      expect.arrayContaining(tested),
+    );
   });
 });

@@ -115,7 +115,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "try the nodes, the network and the volumes",
     details:
-      "It starts Pods and creates PVCs, asks before it does, and removes them again. It also works before an installation, and under Rook. It exits with 0 if there are at most warnings, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/probe.md.",
+      "It starts Pods and creates PVCs, asks before it does, and removes them again. It also works before an installation, and under Rook. It exits with 0 if there are at most warnings, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/slow.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,

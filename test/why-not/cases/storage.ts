@@ -228,7 +228,7 @@ export const storageCases: readonly WhyNotCase[] = [
     cause: "a standby MDS that serves another file system",
     reason: "MDSServesOtherFilesystem",
     message:
-      "File system <filesystem>: 1 rank active, 1 wanted; 0 of 1 standby MDSs; mds <mds> has rank 0 of file system <other>; this file system gets its MDS back when the MDSs of the other file system run again; if that does not happen, see docs/troubleshoot/pools.md#an-mds-serves-another-file-system",
+      "File system <filesystem>: 1 rank active, 1 wanted; 0 of 1 standby MDSs; mds <mds> has rank 0 of file system <other>; this file system gets its MDS back when the MDSs of the other file system run again; if that does not happen, see docs/troubleshoot/daemons.md#an-mds-serves-another-file-system",
     told: tell(CephFilesystem, "myfs"),
     plant: (world) => void createFilesystemByHand(world).then(() => createFilesystem(world)),
     cure: (world) => void world.sim.ceph.admin().command({ prefix: "fs fail", fs_name: "old" }),

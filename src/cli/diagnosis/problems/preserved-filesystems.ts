@@ -34,7 +34,7 @@ export function helpPreserved({ mdsmap }: Filesystem): Advice[] {
     ...(flags.refuse_standby_for_another_fs === false ? [refuse] : []),
     ...(Object.keys(info).length > 0 ? [release] : []),
     advise(
-      `to serve ${name} or to delete it, create its CephFilesystem again (docs/troubleshoot/pools.md#a-preserved-file-system)`,
+      `to serve ${name} or to delete it, create its CephFilesystem again (docs/troubleshoot/daemons.md#a-preserved-file-system)`,
     ),
   ];
 }

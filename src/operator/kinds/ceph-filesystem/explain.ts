@@ -196,7 +196,7 @@ export function explainMissedLoans(loans: readonly Loan[]): string[] {
   if (loans.length === 0) return [];
   return [
     ...loans.map(explainLoan),
-    "this file system gets its MDS back when the MDSs of the other file system run again; if that does not happen, see docs/troubleshoot/pools.md#an-mds-serves-another-file-system",
+    "this file system gets its MDS back when the MDSs of the other file system run again; if that does not happen, see docs/troubleshoot/daemons.md#an-mds-serves-another-file-system",
   ];
 }
 

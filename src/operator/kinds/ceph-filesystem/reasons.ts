@@ -24,7 +24,7 @@ export const filesystemReasons = {
     meaning:
       "Ceph is changing the number of ranks; a rank hands over all its work before it stops, and the operator adds one only while all ranks are active",
     helps:
-      "if Ceph refuses because an MDS has a health warning, fix that, or run the command in the message",
+      "if Ceph refuses because an MDS has a health warning, fix that, or force the change with the command in the message, such as `ceph fs set <name> max_mds 1 --yes-i-really-mean-it`",
   },
   MDSServesOtherFilesystem: {
     meaning:
@@ -59,7 +59,8 @@ export const filesystemReasons = {
     severity: "outage",
     meaning:
       "a user has taken the file system offline (`ceph fs fail`, `ceph fs set <name> down true`); the operator does not change it",
-    helps: "bring it back with `ceph fs set <name> joinable true`, or `… down false`",
+    helps:
+      "bring it back with `ceph fs set <name> joinable true`, or `ceph fs set <name> down false`",
   },
   FilesystemRefusesClients: {
     severity: "outage",

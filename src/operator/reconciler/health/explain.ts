@@ -116,7 +116,7 @@ export function serveFromLastCopy(fault: Fault): Advice | undefined {
 export function sayWithoutMds(filesystems: readonly string[]): string[] {
   if (filesystems.length === 0) return [];
   const help =
-    "if its CephFilesystem was deleted, create it again, or see docs/troubleshoot/pools.md#a-preserved-file-system";
+    "if its CephFilesystem was deleted, create it again, or see docs/troubleshoot/daemons.md#a-preserved-file-system";
   return [`no MDS serves file system ${sayObjects(filesystems.map(visible))}; ${help}`];
 }
 

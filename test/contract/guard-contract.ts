@@ -7,7 +7,7 @@ import type { GuardSubject } from "./guards/subject.ts";
 
 /**
  * The answers of Ceph on which guards, fences and destructive steps rest, as far as they need
- * clients, data or stopped daemons. docs/develop/beliefs.md says who relies on which. The tests run
+ * clients, data or stopped daemons. docs/develop/safety.md says who relies on which. The tests run
  * in order, and leave a broken cluster.
  */
 export function guardContract(

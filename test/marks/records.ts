@@ -7,14 +7,14 @@ export const records: readonly RecordMark[] = [
     keys: ["osd.rook.io/goal", "osd.rook.io/uuid", "osd.rook.io/was-out"],
     on: "a Job that will wipe an OSD, created suspended before `osd out` and deleted last",
     is: "progress",
-    says: "that the operator has begun the [removal of that OSD](../develop/osds.md), and whether the OSD was out before",
+    says: "that the operator has begun the [removal of that OSD](../develop/safety.md#replacing-or-removing-an-osd), and whether the OSD was out before",
     ifLost:
       "The removal goes on with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks you to mark it in.",
   },
   {
     place: "label",
     keys: ["rook-ceph-cleanup"],
-    on: "the suspended Jobs of a [clean-up](../develop/deletion.md#a-cluster)",
+    on: "the suspended Jobs of a [clean-up](../develop/safety.md#deleting-a-cluster)",
     is: "progress",
     says: "that the daemons are missing on purpose, and which nodes are to be wiped",
     ifLost:
@@ -25,7 +25,7 @@ export const records: readonly RecordMark[] = [
     keys: ["isInForce"],
     on: "a fence in the ConfigMap `jackdaw-fences`",
     is: "progress",
-    says: "that [every OSD has had the fence](../develop/fencing.md#the-record), so volumes may have moved",
+    says: "that [every OSD has had the fence](../develop/safety.md#the-record-of-a-fence), so volumes may have moved",
     ifLost: "It is lost only with that ConfigMap.",
   },
   {
@@ -41,7 +41,7 @@ export const records: readonly RecordMark[] = [
     keys: ["mds.*"],
     on: "Ceph's users, from which these keys are deleted first",
     is: "progress",
-    says: "that the operator, and no user, has failed the file system, in order to [remove it](../develop/deletion.md#objects-in-a-cluster)",
+    says: "that the operator, and no user, has failed the file system, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
     ifLost:
       "If the keys are back, the file system counts as under repair. The deletion waits, and its status says how to go on.",
   },
@@ -115,7 +115,7 @@ export const records: readonly RecordMark[] = [
   {
     place: "ConfigMap",
     keys: ["jackdaw-fences/*"],
-    on: "the cluster's namespace, written before a [fence](../develop/fencing.md#the-record) and removed last",
+    on: "the cluster's namespace, written before a [fence](../develop/safety.md#the-record-of-a-fence) and removed last",
     is: "ownership",
     says: "which machine was fenced, in which boot, when, and with which addresses",
     ifLost: "The taint still ends with the next boot, but the fence stays until a user lifts it.",
@@ -131,7 +131,7 @@ export const records: readonly RecordMark[] = [
   {
     place: "other",
     keys: ["rook-ceph-osd-*"],
-    on: "the OSDs' PodDisruptionBudgets during a [drain](../develop/osds.md#drains)",
+    on: "the OSDs' PodDisruptionBudgets during a [drain](../develop/safety.md#drains)",
     is: "ownership",
     says: "that `noout` on the one failure domain without a budget is the operator's",
     ifLost: "If that happens just as the drain ends, the flag stays until a user removes it.",
@@ -326,7 +326,7 @@ export const records: readonly RecordMark[] = [
     keys: ["cephx-status", "cephx-key-identifier"],
     on: "the Secrets of keyrings, and the Pods of daemons",
     is: "identity",
-    says: "the [generation of a key](../develop/updates.md#keys), and the key with which a Pod has started",
+    says: "the [generation of a key](../develop/safety.md#keys), and the key with which a Pod has started",
     ifLost: "The key may be rotated once more.",
   },
   {

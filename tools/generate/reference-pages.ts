@@ -120,7 +120,7 @@ function permissionsSection(): string {
   });
   return `## Permissions of the operator
 
-The following tables list what the operator may do. [Ownership](../develop/ownership.md#cache-and-rights) has the reasons.
+The following tables list what the operator may do. [Architecture](../develop/architecture.md#cache-and-permissions) has the reasons.
 
 \`manifests/common.yaml\` grants all of it for the namespace \`rook-ceph\`. Before you create a CephCluster in another namespace, create the
 Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example, and the operator prints

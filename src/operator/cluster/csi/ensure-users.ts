@@ -225,5 +225,6 @@ async function ensureKey(
     await authImport(ceph, [{ entity, key: known, caps }]);
     return known;
   }
+  // only a new user gets its type allowed, so that an administrator can forbid `aes` again
   return (await authGetOrCreate(ceph, entity, caps, await allowKeyType(ceph, type))).key;
 }

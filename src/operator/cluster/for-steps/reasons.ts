@@ -90,7 +90,7 @@ export const clusterReasons = {
   },
   ReplacingMon: {
     meaning:
-      "a mon is lost, has the annotation `mon.rook.io/replace`, or uses another network or node than the spec now requests ([mons](../develop/mons.md)); a new mon is joining to replace it",
+      "a mon is lost, has the annotation `mon.rook.io/replace`, or uses another network or node than the spec now requests ([mons](../develop/safety.md#mons)); a new mon is joining to replace it",
     helps: "nothing, unless the message names a problem of the new mon",
   },
   RemovingMon: {

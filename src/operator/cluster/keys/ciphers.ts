@@ -42,7 +42,8 @@ interface CipherInputs {
 /**
  * Brings the key types of the monmap to their end after a rotation, and reports the keys that are
  * in the way. The mons never stop accepting a type that a key has, so neither the operator nor a
- * client is locked out.
+ * client is locked out. The operator never wipes Ceph's keys for tickets, because old clients would
+ * not notice that.
  */
 export async function ensureCiphers(
   world: World,

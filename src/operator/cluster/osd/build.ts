@@ -146,7 +146,8 @@ function osdArguments(
 
 /**
  * The number of OSDs on each node, by hostname. OSDs without a memory limit share their node's
- * memory. A change restarts none of them.
+ * memory. A change restarts none of them. An option for `osd/host:…` in Ceph would override users'
+ * values, miss an OSD's first run, and look like a user's option.
  */
 export function osdsPerNode(
   context: DaemonContext,

@@ -50,6 +50,10 @@ export function standbysIn(object: CephFilesystem, map: FsMap): string[] {
  * Whether standby-replay has to be off, because it binds the MDS of another file system, or could
  * bind one. Switching it off restarts the standby-replay MDSs as free standbys, and stops no rank.
  * It stays off until the file system has all its MDSs, so Ceph cannot repeat its choice.
+ *
+ * `ceph mds fail` would not be enough: an older file system takes the restarted MDS for
+ * standby-replay again, before a younger one gets it. And `refuse_standby_for_another_fs` would
+ * keep a file system from borrowing an MDS when its own are gone.
  */
 export function suspendsStandbyReplay(
   object: CephFilesystem,

@@ -17,7 +17,8 @@ import { nodeAddresses } from "./node-address.ts";
 
 /**
  * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the
- * monmap yet; `exists`: the cluster has data that is lost without the mons' maps.
+ * monmap yet; `exists`: the cluster has data that is lost without the mons' maps. It also lists
+ * mons that are out of quorum, because one may be back, and daemons try several at the same time.
  */
 export function configSecret(
   context: BuildContext,
@@ -75,6 +76,7 @@ export function endpointsConfigMap(
     }),
     data: {
       data: formatMonEndpoints(mons),
+      // clients learn of the mons of `mon.externalMonIDs` from the other mons
       externalMons: "",
       mapping: JSON.stringify(mapping),
       maxMonId: String(maxMonId),

@@ -317,11 +317,11 @@ spec:
                                 description: Name of the zone, as in the node label failureDomainLabel.
                               volumeClaimTemplate:
                                 type: object
-                                description: Volume claim template for the mons in this zone.
+                                description: PVC template for the mons in this zone.
                                 x-kubernetes-preserve-unknown-fields: true
                     volumeClaimTemplate:
                       type: object
-                      description: Volume claim template for the mons' data, instead of dataDirHostPath.
+                      description: PVC template for the mons' data, instead of dataDirHostPath.
                       x-kubernetes-preserve-unknown-fields: true
                     zones:
                       type: array
@@ -338,7 +338,7 @@ spec:
                             description: Name of the zone, as in the node label failureDomainLabel.
                           volumeClaimTemplate:
                             type: object
-                            description: Volume claim template for the mons in this zone.
+                            description: PVC template for the mons in this zone.
                             x-kubernetes-preserve-unknown-fields: true
                 mgr:
                   type: object
@@ -621,7 +621,7 @@ spec:
                       description: Use the listed nodes even if they are unschedulable.
                     storageClassDeviceSets:
                       type: array
-                      description: OSDs on volume claims.
+                      description: OSDs on PVCs.
                       nullable: true
                       items:
                         type: object
@@ -645,7 +645,7 @@ spec:
                             description: Encrypt the volumes of new OSDs.
                           name:
                             type: string
-                            description: Name of the set, and prefix of its volume claims' names.
+                            description: Name of the set, and prefix of its PVCs' names.
                           placement:
                             type: object
                             description: Scheduling constraints of the OSDs.
@@ -1613,7 +1613,7 @@ spec:
                             description: Tune the OSDs for fast volumes.
                           volumeClaimTemplates:
                             type: array
-                            description: "Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims."
+                            description: "PVC templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing PVCs."
                             items:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -2189,7 +2189,7 @@ spec:
                                 - aes256k
                     keyRotation:
                       type: object
-                      description: Rotation of the keys of encrypted OSDs on volume claims.
+                      description: Rotation of the keys of encrypted OSDs on PVCs.
                       nullable: true
                       properties:
                         enabled:
@@ -2201,7 +2201,7 @@ spec:
                           description: Cron schedule of the rotation. Defaults to @weekly.
                     kms:
                       type: object
-                      description: The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.
+                      description: The key management service (KMS) that stores the keys of encrypted OSDs on PVCs.
                       nullable: true
                       properties:
                         connectionDetails:
@@ -3355,7 +3355,7 @@ spec:
                   nullable: true
                 replicated:
                   type: object
-                  description: "Replication: store full copies of each object."
+                  description: "Replication: store full replicas of each object."
                   required:
                     - size
                   properties:
@@ -3387,11 +3387,11 @@ spec:
                       properties:
                         primaryDeviceClass:
                           type: string
-                          description: Device class of the first copies.
+                          description: Device class of the first replicas.
                           minLength: 1
                         secondaryDeviceClass:
                           type: string
-                          description: Device class of the other copies.
+                          description: Device class of the other replicas.
                           minLength: 1
                 erasureCoded:
                   type: object
@@ -3897,7 +3897,7 @@ spec:
                       nullable: true
                     replicated:
                       type: object
-                      description: "Replication: store full copies of each object."
+                      description: "Replication: store full replicas of each object."
                       required:
                         - size
                       properties:
@@ -3929,11 +3929,11 @@ spec:
                           properties:
                             primaryDeviceClass:
                               type: string
-                              description: Device class of the first copies.
+                              description: Device class of the first replicas.
                               minLength: 1
                             secondaryDeviceClass:
                               type: string
-                              description: Device class of the other copies.
+                              description: Device class of the other replicas.
                               minLength: 1
                     erasureCoded:
                       type: object
@@ -4104,7 +4104,7 @@ spec:
                         nullable: true
                       replicated:
                         type: object
-                        description: "Replication: store full copies of each object."
+                        description: "Replication: store full replicas of each object."
                         required:
                           - size
                         properties:
@@ -4136,11 +4136,11 @@ spec:
                             properties:
                               primaryDeviceClass:
                                 type: string
-                                description: Device class of the first copies.
+                                description: Device class of the first replicas.
                                 minLength: 1
                               secondaryDeviceClass:
                                 type: string
-                                description: Device class of the other copies.
+                                description: Device class of the other replicas.
                                 minLength: 1
                       erasureCoded:
                         type: object
@@ -5445,7 +5445,7 @@ spec:
                       nullable: true
                     replicated:
                       type: object
-                      description: "Replication: store full copies of each object."
+                      description: "Replication: store full replicas of each object."
                       required:
                         - size
                       properties:
@@ -5477,11 +5477,11 @@ spec:
                           properties:
                             primaryDeviceClass:
                               type: string
-                              description: Device class of the first copies.
+                              description: Device class of the first replicas.
                               minLength: 1
                             secondaryDeviceClass:
                               type: string
-                              description: Device class of the other copies.
+                              description: Device class of the other replicas.
                               minLength: 1
                     erasureCoded:
                       type: object
@@ -5647,7 +5647,7 @@ spec:
                       nullable: true
                     replicated:
                       type: object
-                      description: "Replication: store full copies of each object."
+                      description: "Replication: store full replicas of each object."
                       required:
                         - size
                       properties:
@@ -5679,11 +5679,11 @@ spec:
                           properties:
                             primaryDeviceClass:
                               type: string
-                              description: Device class of the first copies.
+                              description: Device class of the first replicas.
                               minLength: 1
                             secondaryDeviceClass:
                               type: string
-                              description: Device class of the other copies.
+                              description: Device class of the other replicas.
                               minLength: 1
                     erasureCoded:
                       type: object
@@ -10977,7 +10977,7 @@ spec:
                       nullable: true
                     replicated:
                       type: object
-                      description: "Replication: store full copies of each object."
+                      description: "Replication: store full replicas of each object."
                       required:
                         - size
                       properties:
@@ -11009,11 +11009,11 @@ spec:
                           properties:
                             primaryDeviceClass:
                               type: string
-                              description: Device class of the first copies.
+                              description: Device class of the first replicas.
                               minLength: 1
                             secondaryDeviceClass:
                               type: string
-                              description: Device class of the other copies.
+                              description: Device class of the other replicas.
                               minLength: 1
                     erasureCoded:
                       type: object
@@ -11179,7 +11179,7 @@ spec:
                       nullable: true
                     replicated:
                       type: object
-                      description: "Replication: store full copies of each object."
+                      description: "Replication: store full replicas of each object."
                       required:
                         - size
                       properties:
@@ -11211,11 +11211,11 @@ spec:
                           properties:
                             primaryDeviceClass:
                               type: string
-                              description: Device class of the first copies.
+                              description: Device class of the first replicas.
                               minLength: 1
                             secondaryDeviceClass:
                               type: string
-                              description: Device class of the other copies.
+                              description: Device class of the other replicas.
                               minLength: 1
                     erasureCoded:
                       type: object

@@ -85,7 +85,7 @@ csi:
       nodePlugin: { priorityClassName: system-node-critical }
       controllerPlugin:
         priorityClassName: system-cluster-critical
-        # A claim that came before its pool would otherwise wait for up to 5 more minutes.
+        # A PVC that came before its pool would otherwise wait for up to 5 more minutes.
         containerExtraArgs: { csi-provisioner: [--retry-interval-max=10s] }
     # `spec` is that of the Driver.
     rbd: { enabled: true, spec: {} }

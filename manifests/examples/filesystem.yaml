@@ -6,7 +6,7 @@ metadata:
   namespace: rook-ceph
 spec:
   metadataPool:
-    # what the copies are spread over: host, osd, rack, zone …
+    # what the replicas are spread over: host, osd, rack, zone …
     failureDomain: host
     replicated:
       size: 3

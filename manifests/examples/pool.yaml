@@ -5,7 +5,7 @@ metadata:
   name: images
   namespace: rook-ceph
 spec:
-  # what the copies are spread over: host, osd, rack, zone …
+  # what the replicas are spread over: host, osd, rack, zone …
   failureDomain: host
   replicated:
     size: 3

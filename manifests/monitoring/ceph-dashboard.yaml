@@ -145,7 +145,7 @@ data:
           "id": 7,
           "type": "timeseries",
           "title": "Capacity",
-          "description": "Raw space, which includes all copies. When an OSD reaches the nearfull ratio, Ceph warns. Ceph 18 does not report the ratio, so the panel shows its default.",
+          "description": "Raw space, which includes all replicas. When an OSD reaches the nearfull ratio, Ceph warns. Ceph 18 does not report the ratio, so the panel shows its default.",
           "gridPos": { "x": 12, "y": 4, "w": 12, "h": 7 },
           "datasource": { "type": "prometheus", "uid": "${datasource}" },
           "targets": [
@@ -216,7 +216,7 @@ data:
           "id": 12,
           "type": "timeseries",
           "title": "Recovery",
-          "description": "Data that Ceph copies to restore or move copies.",
+          "description": "Data that Ceph copies to restore or move replicas.",
           "gridPos": { "x": 12, "y": 18, "w": 12, "h": 7 },
           "datasource": { "type": "prometheus", "uid": "${datasource}" },
           "targets": [
@@ -246,7 +246,7 @@ data:
           "id": 14,
           "type": "timeseries",
           "title": "Data in pools",
-          "description": "Without copies.",
+          "description": "Without replicas.",
           "gridPos": { "x": 12, "y": 25, "w": 12, "h": 8 },
           "datasource": { "type": "prometheus", "uid": "${datasource}" },
           "targets": [

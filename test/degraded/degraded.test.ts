@@ -99,7 +99,7 @@ describe("while a mon is away", () => {
 
       const message = await messageOf(world, CephCluster, "rook-ceph");
 
-      expect(message).toContain("is stopped to make room for its successor");
+      expect(message).toContain("is stopped so that its successor can start");
       expect(message).not.toContain("will be replaced");
     },
     timeoutMs,

@@ -25,12 +25,7 @@ const withoutLvm = "osd.0 (encrypted or with a metadata device, on a node's devi
 
 describe("a cluster of Rook with daemons that the operator cannot run", () => {
   test.each<[string, string, (deployment: Deployment) => void, string]>([
-    [
-      "OSDs on LVM volumes in claims",
-      osd,
-      lvmOnClaim,
-      "osd.0 (on LVM volumes inside volume claims)",
-    ],
+    ["OSDs on LVM volumes in claims", osd, lvmOnClaim, "osd.0 (on LVM volumes inside PVCs)"],
     [
       "raw OSDs with a metadata device",
       osd,

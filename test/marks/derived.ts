@@ -160,7 +160,7 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/csi-config-version"],
     on: "the Pods of the CSI drivers",
     is: "derived",
-    says: "the version of their ConfigMap `ceph-csi-config`; its change makes the kubelet update that file at once",
+    says: "the version of their ConfigMap `ceph-csi-config`; its change makes the kubelet update that file immediately",
   },
   {
     place: "annotation",
@@ -199,7 +199,7 @@ export const derived: readonly Mark[] = [
     keys: ["osd.rook.io/replaces-version"],
     on: "the Secret with an OSD's passphrase",
     is: "derived",
-    says: "the Secret's former version, which makes each write a change",
+    says: "the Secret's previous version, which makes each write a change",
   },
   {
     place: "annotation",
@@ -213,7 +213,7 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/disaster-protection"],
     on: "the Secret `rook-ceph-mon` and the ConfigMap `rook-ceph-mon-endpoints`",
     is: "derived",
-    says: "that they stay as long as the CephCluster",
+    says: "that they are kept as long as the CephCluster exists",
   },
   {
     place: "ConfigMap",

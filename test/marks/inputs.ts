@@ -14,7 +14,7 @@ export const inputs: readonly Mark[] = [
     keys: ["ceph.rook.io/accept-hazards"],
     on: "a CephCluster, and any object with a hazard",
     is: "input",
-    says: "the codes of [hazards](../operate/settings.md#accept-a-hazard) that are meant, as `CODE` or `CODE=CAUSE`, with commas",
+    says: "the codes of [hazards](../operate/settings.md#accept-a-hazard) that you accept, as `CODE` or `CODE=CAUSE`, with commas",
   },
   {
     place: "annotation",

@@ -13,11 +13,11 @@ export type Place =
 /** What a mark can be to the operator. */
 export const natures = {
   derived: "Such a mark follows from the spec, from Kubernetes or from Ceph.",
-  identity: "Such a record says what a thing is, which nothing else can tell later.",
+  identity: "Such a record says what an object is, where nothing else can tell that later.",
   ownership:
-    "Such a record says whose a thing or an act is, so that the operator undoes only its own.",
+    "Such a record says who has created an object or made a change, so that the operator undoes only its own changes.",
   progress:
-    "Such a record says how far an act has come, where one stage looks like another situation.",
+    "Such a record says how far an operation has progressed, where the state of the cluster alone would be ambiguous.",
   input: "Users or other programs set such a mark, and the operator only reads it.",
 } as const;
 

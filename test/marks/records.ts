@@ -9,7 +9,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the operator has begun the [removal of that OSD](../develop/safety.md#replacing-or-removing-an-osd), and whether the OSD was out before",
     ifLost:
-      "The removal goes on with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks you to mark it in.",
+      "The removal continues with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks you to mark it in.",
   },
   {
     place: "label",
@@ -43,14 +43,14 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the operator, and no user, has failed the file system, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
     ifLost:
-      "If the keys are back, the file system counts as under repair. The deletion waits, and its status says how to go on.",
+      "If the keys are back, the file system counts as under repair. The deletion waits, and its status says how to continue.",
   },
   {
     place: "other",
     keys: ["maxSurge: 0", "maxUnavailable"],
     on: "the Deployment of RGWs",
     is: "progress",
-    says: "that a new Pod has found no room, so the rest of the roll-out stops an old RGW first, and how many RGWs may be missing meanwhile because they have no node",
+    says: "that a new Pod fits on no node, so the rest of the roll-out stops an old RGW first, and how many RGWs may be missing meanwhile because they have no node",
     ifLost: "The operator tries a new Pod first again, and counts the RGWs that have no node.",
   },
   {
@@ -101,7 +101,7 @@ export const records: readonly RecordMark[] = [
     on: "the tags of a new OSD's logical volumes",
     is: "progress",
     says: "that the OSD is unfinished; its id is written last",
-    ifLost: "The volumes stay until a user removes them.",
+    ifLost: "The volumes remain until a user removes them.",
   },
   {
     place: "on a disk",
@@ -118,7 +118,7 @@ export const records: readonly RecordMark[] = [
     on: "the cluster's namespace, written before a [fence](../develop/safety.md#the-record-of-a-fence) and removed last",
     is: "ownership",
     says: "which machine was fenced, in which boot, when, and with which addresses",
-    ifLost: "The taint still ends with the next boot, but the fence stays until a user lifts it.",
+    ifLost: "The taint still ends with the next boot, but the fence remains until a user lifts it.",
   },
   {
     place: "other",
@@ -133,8 +133,8 @@ export const records: readonly RecordMark[] = [
     keys: ["rook-ceph-osd-*"],
     on: "the OSDs' PodDisruptionBudgets during a [drain](../develop/safety.md#drains)",
     is: "ownership",
-    says: "that `noout` on the one failure domain without a budget is the operator's",
-    ifLost: "If that happens just as the drain ends, the flag stays until a user removes it.",
+    says: "that `noout` on the one failure domain without a PodDisruptionBudget is the operator's",
+    ifLost: "If that happens just as the drain ends, the flag remains until a user removes it.",
   },
   {
     place: "other",
@@ -149,9 +149,9 @@ export const records: readonly RecordMark[] = [
     keys: ["jackdaw-shutdown"],
     on: "a ConfigMap that `jackdaw shutdown` creates first, and `jackdaw start` deletes last",
     is: "ownership",
-    says: "that the cluster is [shut down](../operate/shutdown.md), which cordons and whether `noout` are the commands', and what Ceph lacked before",
+    says: "that the cluster is [shut down](../operate/shutdown.md), which cordons and whether `noout` were set by the command, and which daemons were already missing",
     ifLost:
-      "The operator takes the planned absence for a failure. The cordons and the flag stay until a user removes them.",
+      "The operator takes the planned absence for a failure. The cordons and the flag remain until a user removes them.",
   },
   {
     place: "other",
@@ -168,7 +168,7 @@ export const records: readonly RecordMark[] = [
     on: "the Lease of `jackdaw probe`",
     is: "ownership",
     says: "which volumes a later clean-up may delete",
-    ifLost: "A volume of the probe may stay.",
+    ifLost: "A volume of the probe may remain.",
   },
   {
     place: "finalizer",
@@ -201,7 +201,7 @@ export const records: readonly RecordMark[] = [
     on: "a topic in RGW",
     is: "ownership",
     says: "the namespace whose CephBucketTopic has created it",
-    ifLost: "The operator goes by the topic's owner and destination.",
+    ifLost: "The operator decides by the topic's owner and destination.",
   },
   {
     place: "other",
@@ -227,7 +227,7 @@ export const records: readonly RecordMark[] = [
     on: "objects that are built from a user's template",
     is: "ownership",
     says: "which labels and annotations came from the template",
-    ifLost: "A key that has left the template stays.",
+    ifLost: "A key that was removed from the template remains.",
   },
   {
     place: "label",
@@ -235,7 +235,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secret with a token for mirroring, created first and deleted last",
     is: "ownership",
     says: "that this operator, and not Rook, has written the Secret. The Secret says that an operator has turned mirroring on",
-    ifLost: "Without the Secret, mirroring that has left the spec stays on.",
+    ifLost: "Without the Secret, mirroring remains on after it is removed from the spec.",
   },
   {
     place: "label",
@@ -243,7 +243,7 @@ export const records: readonly RecordMark[] = [
     on: "a Service of metrics, set first and removed last",
     is: "ownership",
     says: "that a ServiceMonitor may be left to remove",
-    ifLost: "That ServiceMonitor stays after monitoring is turned off.",
+    ifLost: "That ServiceMonitor remains after monitoring is turned off.",
   },
   {
     place: "config-key",
@@ -251,7 +251,7 @@ export const records: readonly RecordMark[] = [
     on: "Ceph",
     is: "ownership",
     says: "that the dashboard's certificate came from a Secret",
-    ifLost: "The certificate stays after it has left the spec.",
+    ifLost: "The certificate remains after it is removed from the spec.",
   },
   {
     place: "on a disk",
@@ -267,7 +267,7 @@ export const records: readonly RecordMark[] = [
     on: "the tags of a volume group",
     is: "ownership",
     says: "whose group it is, and how many OSDs share it",
-    ifLost: "An empty group counts as a user's, and stays.",
+    ifLost: "An empty group counts as a user's, and is kept.",
   },
   {
     place: "key of a Secret",
@@ -311,7 +311,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secret `rook-ceph-dashboard-password`",
     is: "identity",
     says: "the password of the dashboard's admin",
-    ifLost: "The operator makes a new one.",
+    ifLost: "The operator generates a new password.",
   },
   {
     place: "config-key",
@@ -350,7 +350,7 @@ export const records: readonly RecordMark[] = [
     keys: ["status.cephx"],
     on: "the objects with keys",
     is: "identity",
-    says: "which keys Rook has rotated. The operator writes it too, because Rook reads it after going back",
+    says: "which keys Rook has rotated. The operator writes it too, because Rook reads it after a return to Rook",
     ifLost: "The key may be rotated once more.",
   },
   {
@@ -360,7 +360,7 @@ export const records: readonly RecordMark[] = [
     is: "identity",
     says: "the bucket, user and settings that a bucket claim got, and whether the bucket is retained",
     ifLost:
-      "The bucket claim binds like a new one, and finds its user by the mark. **It can forget Retain**, so a finalizer protects the ObjectBucket. A former user, and settings that left the spec, stay.",
+      "The bucket claim binds like a new one, and finds its user by the mark. **It can forget Retain**, so a finalizer protects the ObjectBucket. A previous user, and settings that were removed from the spec, remain.",
   },
   {
     place: "other",
@@ -392,7 +392,7 @@ export const records: readonly RecordMark[] = [
     on: "the label of an OSD, and ceph-volume's tags of its logical volumes",
     is: "identity",
     says: "its cluster, id and uuid",
-    ifLost: "The OSD does not start, and Ceph restores its data from the other copies.",
+    ifLost: "The OSD does not start, and Ceph restores its data from the other replicas.",
   },
   {
     place: "label",

@@ -105,7 +105,11 @@ const boards: readonly Board[] = [
           "{{name}} quota": `${ofPool(pool.gauge("ceph_pool_quota_bytes"))} > 0`,
         },
       ],
-      ["Room for more data", "bytes", { "{{name}}": ofPool(pool.gauge("ceph_pool_max_avail")) }],
+      [
+        "Free space for more data",
+        "bytes",
+        { "{{name}}": ofPool(pool.gauge("ceph_pool_max_avail")) },
+      ],
       [
         "Objects and quota",
         "short",

@@ -55,7 +55,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.3.2
         annotations:
           summary: A mon of Ceph cluster {{ $labels.cluster }} has almost no disk space left
-          description: A mon stops when so little space is left, and without most mons all clients stop. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that folder. `jackdaw status` shows the details.
+          description: A mon stops when so little space is left, and without most mons all clients stop. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that directory. `jackdaw status` shows the details.
       - alert: CephMonDiskspaceLow
         expr: max by (cluster, namespace) (ceph_health_detail{name="MON_DISK_LOW"}) == 1
         for: 5m
@@ -64,7 +64,7 @@ groups:
           type: ceph_default
         annotations:
           summary: A mon of Ceph cluster {{ $labels.cluster }} has little disk space left
-          description: The disk with a mon's store fills up; the mon stops when 5% are left. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that folder. If the disk is large and its use is steady, set `cephConfig.mon.mon_data_avail_warn` of the CephCluster to "10". If more than 30% are left, a user has raised that percentage; a value in the ConfigMap `rook-config-override` wins over the spec. `jackdaw status` shows the details.
+          description: The disk with a mon's store fills up; the mon stops when 5% are left. Free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that directory. If the disk is large and its use is steady, set `cephConfig.mon.mon_data_avail_warn` of the CephCluster to "10". If more than 30% are left, a user has raised that percentage; a value in the ConfigMap `rook-config-override` wins over the spec. `jackdaw status` shows the details.
       - alert: CephMonClockSkew
         expr: max by (cluster, namespace) (ceph_health_detail{name="MON_CLOCK_SKEW"}) == 1
         for: 5m
@@ -87,7 +87,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.1
         annotations:
           summary: '{{ printf "%.0f" $value }}% of the OSDs of Ceph cluster {{ $labels.cluster }} are down'
-          description: Several OSDs are down, so the last copies of some data may be unavailable. Check nodes, network and power first. `ceph osd tree down` lists the OSDs, and the message of the CephCluster says why they are down.
+          description: Several OSDs are down, so the last replicas of some data may be unavailable. Check nodes, network and power first. `ceph osd tree down` lists the OSDs, and the message of the CephCluster says why they are down.
       - alert: CephOSDHostDown
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_HOST_DOWN"}) == 1
         for: 5m
@@ -97,7 +97,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.8
         annotations:
           summary: All OSDs of a node of Ceph cluster {{ $labels.cluster }} are down
-          description: "The data of these OSDs lacks a replica, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs is missing a replica, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDDown
         expr: max by (cluster, namespace, ceph_daemon) (ceph_osd_up) == 0
         for: 5m
@@ -107,7 +107,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.4.2
         annotations:
           summary: "{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} is down"
-          description: "The data of these OSDs lacks a replica, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
+          description: "The data of these OSDs is missing a replica, until they return or Ceph has copied it elsewhere. Bring back their nodes and disks; to list these OSDs: `ceph osd tree down`. The message of the CephCluster says why. If a disk is lost, replace one OSD at a time, with the annotation `osd.rook.io/replace` (docs/disks/replace.md). `jackdaw status` shows the details."
       - alert: CephOSDNearFull
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_NEARFULL"}) == 1
         for: 5m
@@ -154,7 +154,7 @@ groups:
           type: ceph_default
         annotations:
           summary: OSDs of Ceph cluster {{ $labels.cluster }} respond slowly to heartbeats on the public network
-          description: OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
+          description: OSDs answer each other slowly, so clients are slow too; the warning can remain for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
       - alert: CephOSDTimeoutsClusterNetwork
         expr: max by (cluster, namespace) (ceph_health_detail{name="OSD_SLOW_PING_TIME_BACK"}) == 1
         for: 1m
@@ -163,7 +163,7 @@ groups:
           type: ceph_default
         annotations:
           summary: OSDs of Ceph cluster {{ $labels.cluster }} respond slowly to heartbeats on the cluster network
-          description: OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
+          description: OSDs answer each other slowly, so clients are slow too; the warning can remain for 15 minutes after a restart. Check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU. `jackdaw status` shows the details.
       - alert: CephOSDInternalDiskSizeMismatch
         expr: max by (cluster, namespace) (ceph_health_detail{name="BLUESTORE_DISK_SIZE_MISMATCH"}) == 1
         for: 1m
@@ -242,7 +242,7 @@ groups:
           type: ceph_default
         annotations:
           summary: '{{ $labels.ceph_daemon }} of Ceph cluster {{ $labels.cluster }} takes {{ printf "%.0f" $value }} ms for a write, far longer than other OSDs'
-          description: One slow disk delays every write that has a copy on it. `jackdaw status` names its node, device and serial number. Check the load of that node, the OSD's CPU limit, and the disk's SMART data and write cache before you replace it (docs/troubleshoot/slow.md).
+          description: One slow disk delays every write that has a replica on it. `jackdaw status` names its node, device and serial number. Check the load of that node, the OSD's CPU limit, and the disk's SMART data and write cache before you replace it (docs/troubleshoot/slow.md).
       - alert: CephPGImbalance
         expr: |-
           abs(
@@ -398,7 +398,7 @@ groups:
           oid: 1.3.6.1.4.1.50495.1.2.1.7.2
         annotations:
           summary: "{{ $value }} PGs of pool {{ $labels.name }} in Ceph cluster {{ $labels.cluster }} are not clean"
-          description: Ceph has not restored or moved all copies for an hour. This is normal after the loss or addition of large disks, while `ceph status` shows progress. Otherwise look for OSDs that are down or full.
+          description: Ceph has not restored or moved all replicas for an hour. This is normal after the loss or addition of large disks, while `ceph status` shows progress. Otherwise look for OSDs that are down or full.
       - alert: CephPGsDamaged
         expr: max by (cluster, namespace, name) (ceph_health_detail{name=~"PG_DAMAGED|OSD_SCRUB_ERRORS"}) == 1
         for: 5m
@@ -407,7 +407,7 @@ groups:
           type: ceph_default
           oid: 1.3.6.1.4.1.50495.1.2.1.7.4
         annotations:
-          summary: Copies of data in Ceph cluster {{ $labels.cluster }} differ ({{ $labels.name }})
+          summary: Replicas of data in Ceph cluster {{ $labels.cluster }} differ ({{ $labels.name }})
           description: "A scrub has found replicas that are unreadable or differ. Where the scrub has marked the bad replica and the others agree, a repair is safe; it takes as long as a deep scrub: `ceph pg repair PG`. Where it has not, a repair may keep the wrong replica; back up the data, and compare the replicas: `rados list-inconsistent-obj PG`. Where Ceph lists no object, scrub again, and read the log of the PG's first OSD: `ceph pg deep-scrub PG`. Check the disk with the bad replica, and replace it if this happens again. `jackdaw status` shows the details."
       - alert: CephPGRecoveryAtRisk
         expr: max by (cluster, namespace) (ceph_health_detail{name="PG_RECOVERY_FULL"}) == 1
@@ -417,7 +417,7 @@ groups:
           type: ceph_default
           oid: 1.3.6.1.4.1.50495.1.2.1.7.5
         annotations:
-          summary: Ceph cluster {{ $labels.cluster }} has no space to restore missing copies
+          summary: Ceph cluster {{ $labels.cluster }} has no space to restore missing replicas
           description: "Ceph cannot restore or move replicas, because the OSDs that should get them are too full. Add disks or delete data (docs/disks/free-space.md); see the use of each OSD: `ceph osd df`. `jackdaw status` shows the details."
       - alert: CephPGUnavailableBlockingIO
         expr: max by (cluster, namespace) (ceph_health_detail{name="PG_AVAILABILITY"}) == 1
@@ -447,7 +447,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} is late with scrubs
-          description: 'Scrubs are late, so damaged replicas stay unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
+          description: 'Scrubs are late, so damaged replicas remain unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
       - alert: CephPGsHighPerOSD
         expr: max by (cluster, namespace) (ceph_health_detail{name="TOO_MANY_PGS"}) == 1
         for: 1m
@@ -465,7 +465,7 @@ groups:
           type: ceph_default
         annotations:
           summary: Ceph cluster {{ $labels.cluster }} is late with deep scrubs
-          description: 'Scrubs are late, so damaged replicas stay unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
+          description: 'Scrubs are late, so damaged replicas remain unnoticed; Ceph scrubs only clean PGs. Remove the flags that stop them: `ceph osd unset FLAG`. Scrub a PG now: `ceph pg deep-scrub PG`. If the disks are too slow for one deep scrub a week, set `cephConfig.global.osd_deep_scrub_interval` of the CephCluster to "1209600". `jackdaw status` shows the details.'
   - name: nodes
     rules:
       - alert: CephNodeRootFilesystemFull
@@ -593,8 +593,8 @@ groups:
           severity: warning
           type: ceph_default
         annotations:
-          summary: The volume of claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
-          description: A volume of Ceph has passed 75 % of its size. Delete files in it, or raise `spec.resources.requests.storage` of the claim; `jackdaw capacity` shows whether Ceph has the room.
+          summary: The volume of PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
+          description: A volume of Ceph has passed 75 % of its size. Delete files in it, or raise `spec.resources.requests.storage` of the PVC; `jackdaw capacity` shows whether Ceph has enough free space.
       - alert: PersistentVolumeUsageCritical
         expr: |-
           100 * max by (namespace, persistentvolumeclaim) (kubelet_volume_stats_used_bytes / kubelet_volume_stats_capacity_bytes) > 85
@@ -605,8 +605,8 @@ groups:
           severity: critical
           type: ceph_default
         annotations:
-          summary: The volume of claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
-          description: A volume of Ceph has passed 85 % of its size, and its application cannot write once it is full. Delete files in it, or raise `spec.resources.requests.storage` of the claim; `jackdaw capacity` shows whether Ceph has the room.
+          summary: The volume of PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ printf "%.0f" $value }}% full
+          description: A volume of Ceph has passed 85 % of its size, and its application cannot write once it is full. Delete files in it, or raise `spec.resources.requests.storage` of the PVC; `jackdaw capacity` shows whether Ceph has enough free space.
   - name: healthchecks
     rules:
       - alert: CephSlowOps

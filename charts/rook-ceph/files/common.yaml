@@ -206,7 +206,7 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [create, delete, list, patch, watch]
-  # only for OSDs on encrypted volume claims
+  # only for OSDs on encrypted PVCs
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [create, delete, get, list, patch, watch]

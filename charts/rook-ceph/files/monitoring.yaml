@@ -1,4 +1,4 @@
-# What Prometheus needs to scrape the operator, and alerts about it, for the Prometheus Operator. docs/reference/alerts.md explains each alert.
+# What Prometheus needs to scrape the operator, and alerts about it, for the Prometheus Operator. docs/reference/alerts.md lists the alerts.
 apiVersion: v1
 kind: Service
 metadata:

@@ -36,7 +36,9 @@ export const commands = {
     flags: {
       ...clusterFlags,
       ...outputFlag,
-      all: { about: "show all problems and claims, even if they do not fit on the screen" },
+      all: {
+        about: "show all problems, PVCs and bucket claims, even if they do not fit on the screen",
+      },
       watch: { short: "w", about: "look again until you stop it" },
       wait: { about: "wait until there are at most warnings" },
       "wait-for-rebalance": { about: "like --wait, and also wait until Ceph moves no data" },
@@ -95,7 +97,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "list the PVCs with their images and subvolumes",
     details:
-      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer, if the time for --usage is up, or if --io lacks counters or Pods.",
+      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer, if the time for --usage is up, or if counters or Pods are missing for --io.",
     flags: {
       ...listFlags,
       usage: { about: "measure what each volume, its snapshots and the trash use" },
@@ -113,15 +115,15 @@ export const commands = {
 
   probe: defineCommand({
     group: "Look at a cluster",
-    summary: "try the nodes, the network and the volumes",
+    summary: "test the nodes, the network and the volumes",
     details:
       "It starts Pods and creates PVCs, asks before it does, and removes them again. It also works before an installation, and under Rook. It exits with 0 if there are at most warnings, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/slow.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
-      node: { value: "NAME", repeats: true, about: "try only this node" },
-      class: { value: "NAME", repeats: true, about: "try only this StorageClass" },
-      "no-volumes": { about: "create no PVC; try only the nodes and the network" },
+      node: { value: "NAME", repeats: true, about: "test only this node" },
+      class: { value: "NAME", repeats: true, about: "test only this StorageClass" },
+      "no-volumes": { about: "create no PVC; test only the nodes and the network" },
       speed: { about: "also measure each class of volumes, which loads the cluster" },
       peers: { value: "N", about: "how many other nodes each node calls; default: 4" },
       mounts: { value: "N", about: "how many nodes mount a volume of each driver; default: 6" },
@@ -161,7 +163,7 @@ export const commands = {
       ...clusterFlags,
     },
     examples: [
-      ["report", "write the archive to this folder"],
+      ["report", "write the archive to this directory"],
       ["report -n storage --log-lines 0", "for the cluster in the namespace storage, without logs"],
     ],
     run: async ({ flags }, io) => (await import("./report/run.ts")).runReport(flags, io),
@@ -191,7 +193,7 @@ export const commands = {
     group: "Install and run",
     summary: "print the objects that install the operator",
     details:
-      "It prints the CRDs, the operator with its rights, and the CSI drivers. Apply the CRDs first.",
+      "It prints the CRDs, the operator with its permissions, and the CSI drivers. Apply the CRDs first.",
     flags: {
       image: {
         value: "IMAGE",
@@ -201,9 +203,10 @@ export const commands = {
       ...namespaceFlag("the operator's namespace; default: rook-ceph"),
       crds: { about: "print only the CRDs" },
       "no-csi": { about: "leave out the CSI drivers" },
-      "bucket-claims": { about: "add the rights for bucket claims in all namespaces" },
+      "bucket-claims": { about: "add the permissions for bucket claims in all namespaces" },
       "fence-dead-nodes": {
-        about: "let the operator move applications off a dead node, and add the rights for that",
+        about:
+          "let the operator move applications off a dead node, and add the permissions for that",
       },
       "no-protection": {
         about:
@@ -225,18 +228,18 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, rights, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks objects and values of the chart in files; see docs/install/check-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks objects and values of the chart in files; see docs/install/check-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
     flags: {
       filename: {
         short: "f",
         value: "PATH",
         repeats: true,
-        about: "check the manifests in these files and folders; - is the input",
+        about: "check the manifests in these files and directories; - is the input",
       },
       exclude: {
         value: "PATTERN",
         repeats: true,
-        about: "skip the files and folders whose paths end like this; it may have * and **",
+        about: "skip the files and directories whose paths end like this; it may have * and **",
       },
       operator: {
         value: "NAME",
@@ -258,7 +261,7 @@ export const commands = {
       ["check -f . --strict", "in the CI of a repository; needs no cluster"],
       [
         "check -f . --operator rook --exclude archive",
-        "the same for a cluster that Rook runs, without one folder",
+        "the same for a cluster that Rook runs, without one directory",
       ],
     ],
     run: async ({ flags, operands }, io) =>
@@ -372,7 +375,8 @@ export const commands = {
       ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
       name: {
         value: "NAME",
-        about: "ends the users' names; give each Kubernetes its own; default: that namespace",
+        about:
+          "ends the users' names; give each Kubernetes cluster its own; default: that namespace",
       },
       pools: { value: "A,B", about: "the pools for block volumes, or '*' for all; default: none" },
       filesystem: {
@@ -481,7 +485,7 @@ export const commands = {
       trust: {
         value: "mon.ID",
         about:
-          "use this store although no OSD can be compared with it, or one in --without has a newer map; OSDs delete the pools that it lacks",
+          "use this store although no OSD can be compared with it, or one in --without has a newer map; OSDs delete the pools that are missing from it",
       },
       abandon: {
         value: "FSID",
@@ -535,7 +539,7 @@ export const commands = {
     group: "Repair",
     summary: "print the PersistentVolumes that Kubernetes has lost",
     details:
-      "It changes nothing. Each has the policy Retain, and is reserved for its former PVC; apply them before the PVCs. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
+      "It changes nothing. Each has the policy Retain, and is reserved for its previous PVC; apply them before the PVCs. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
     flags: {
       ...clusterFlags,
       claim: {
@@ -564,7 +568,7 @@ export const commands = {
 
   "recover buckets": defineCommand({
     group: "Repair",
-    summary: "give bucket claims their former buckets and keys",
+    summary: "give bucket claims their previous buckets and keys",
     details:
       "It asks before it changes anything, and deletes nothing. It exits with 2 if a store does not answer.",
     flags: {
@@ -572,14 +576,14 @@ export const commands = {
       only: {
         value: "NS[/NAME]",
         repeats: true,
-        about: "only the claims of this namespace, or this claim",
+        about: "only the bucket claims of this namespace, or this bucket claim",
       },
       claim: { value: "BUCKET=NS/NAME", repeats: true, about: "the claim of a bucket" },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
     },
     examples: [
-      ["recover buckets --dry-run", "see which claim would get which bucket"],
+      ["recover buckets --dry-run", "see which bucket claim would get which bucket"],
       ["recover buckets --only apps", "give back the buckets of the namespace apps"],
     ],
     run: async ({ flags }, io) => (await import("./volumes/run.ts")).runRecoverBuckets(flags, io),
@@ -638,7 +642,7 @@ export const commands = {
     group: "Try and develop",
     summary: "create a project for a controller of your own",
     operands: "NAME",
-    examples: [["init backups", "create the folder backups"]],
+    examples: [["init backups", "create the directory backups"]],
     run: async ({ operands }, { print }) =>
       print(
         (await import("./init/run.ts")).runInit(operands, {

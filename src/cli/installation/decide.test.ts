@@ -134,7 +134,7 @@ describe("the check of an installation", () => {
     const { raw, observe, install } = await kubernetes();
     const text = explainChecks(checkInstallation(await observe()), plainScreen);
     expect(text).toMatch(
-      /^ok +Operator +not installed yet$[^]*3 of 3 nodes have room[^]*\n0 failed, 1 warning\n$/m,
+      /^ok +Operator +not installed yet$[^]*3 of 3 nodes have enough free resources[^]*\n0 failed, 1 warning\n$/m,
     );
     expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
     await install();
@@ -449,10 +449,10 @@ describe("the check of an installation", () => {
         store.setStatus(Node, node, { ...node.status, allocatable: { cpu: "4", memory } });
       return problemsOf(await observe());
     };
-    const proposal = "the profile for small nodes has room: see docs/install/profiles.md";
+    const proposal = "the profile for small nodes would fit: see docs/install/profiles.md";
     const ofChart = [
-      "warning: 0 of 3 nodes have room for a mon, a mgr, an OSD and an MDS with the defaults of the chart rook-ceph-cluster, which needs 3; " +
-        "these request 3.75 CPUs and 9.7 GiB; without room: node1 (too little memory), node2 (too little memory) and node3 (too little memory); " +
+      "warning: 0 of 3 nodes have enough free resources for a mon, a mgr, an OSD and an MDS with the defaults of the chart rook-ceph-cluster, which needs 3; " +
+        "these request 3.75 CPUs and 9.7 GiB; unsuitable nodes: node1 (too little memory), node2 (too little memory) and node3 (too little memory); " +
         proposal,
     ];
     expect(await withMemory("10Gi")).toEqual([]);
@@ -520,7 +520,7 @@ describe("the check of an installation", () => {
       [1, 2, 3].flatMap((n) => pods.map((pod) => `${pod} node${n}`));
     const base = onEach("mon 1Gi", "osd 4Gi");
     const proposal =
-      "with the requests of the profile for small nodes it would have room: see docs/install/profiles.md";
+      "with the requests of the profile for small nodes it would fit: see docs/install/profiles.md";
 
     test("says nothing while all Pods have room, however little is left", async () => {
       expect(
@@ -570,7 +570,7 @@ describe("the check of an installation", () => {
 
     test("proposes no profile for a daemon on large nodes", async () => {
       expect(await problemsWith("64Gi", ["osd 40Gi node1"], ["osd 40Gi node1"])).toContainEqual(
-        expect.stringMatching(/request 40 GiB; lower the requests, or make room on a node$/),
+        expect.stringMatching(/request 40 GiB; lower the requests, or free resources on a node$/),
       );
     });
   });
@@ -583,7 +583,9 @@ describe("the check of an installation", () => {
       nodeInfo: { kernelVersion: "5.4.0-1" },
     });
     expect(problemsOf(await observe())).toEqual([
-      expect.stringMatching(/^warning: 2 of 3 nodes have room .* node1 \(too little memory\)/),
+      expect.stringMatching(
+        /^warning: 2 of 3 nodes have enough free resources .* node1 \(too little memory\)/,
+      ),
     ]);
     await install();
     addCluster(namespace, { mon: { count: 5 }, network: { connections: { requireMsgr2: true } } });

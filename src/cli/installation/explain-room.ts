@@ -20,7 +20,7 @@ function sayMisfit(misfit: Misfit): string {
 
 /** How many nodes can take a cluster of this size. */
 export function explainRoom(size: keyof typeof daemonsOf, { nodes, misfits }: Room): string {
-  return `${nodes - misfits.length} of ${nodes} nodes have room for ${daemonsOf[size]}`;
+  return `${nodes - misfits.length} of ${nodes} nodes have enough free resources for ${daemonsOf[size]}`;
 }
 
 /**
@@ -34,11 +34,11 @@ export function explainLackOfRoom(size: keyof typeof daemonsOf, room: Room, smal
     `these request ${sayCpus(requests.cpu)} and ${saySize(requests.memory)}`,
     ...(misfits.length > 0
       ? [
-          `without room: ${sayObjects(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`,
+          `unsuitable nodes: ${sayObjects(misfits.map(({ node, misfit }) => `${node} (${sayMisfit(misfit)})`))}`,
         ]
       : []),
     small.isEnough
-      ? `the profile for small nodes has room: ${seePage}`
+      ? `the profile for small nodes would fit: ${seePage}`
       : `${linkTo("manifests/cluster-test.yaml")} runs on one small node`,
   ].join("; ");
 }
@@ -60,7 +60,7 @@ export function explainShortage({
   const request = `${subject} requests ${say(requested)}${resource === "cpu" ? "" : " of memory"}`;
   const taken = `the Pods in namespace ${ofCluster.namespace} request ${say(ofCluster.requested)}`;
   const remedy = profileHelps
-    ? `with the requests of the profile for small nodes it would have room: ${seePage}`
-    : "lower the requests, or make room on a node";
+    ? `with the requests of the profile for small nodes it would fit: ${seePage}`
+    : "lower the requests, or free resources on a node";
   return `${request}, but ${node} can allocate ${say(allocatable)}, of which ${taken}; ${remedy}`;
 }

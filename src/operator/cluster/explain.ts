@@ -33,7 +33,7 @@ export function sayUnmanaged({
 }
 
 const storages: Readonly<Record<UnsupportedStorage, string>> = {
-  lvmOnClaim: "on LVM volumes inside volume claims",
+  lvmOnClaim: "on LVM volumes inside PVCs",
   keyStore: "with a passphrase in a KMS other than Vault",
   rawCompanions: "encrypted or with a metadata device, on a node's devices without LVM",
 };

@@ -98,7 +98,7 @@ function refusedFeatures(object: KubeObject): HazardFinding[] {
   const { imageFeatures = "", mounter } = storageClass.parameters ?? {};
   const why = driverOf(storageClass) === "rbd" ? whyRefused(imageFeatures, mounter) : undefined;
   if (why === undefined) return [];
-  const message = `StorageClass ${object.metadata.name} has imageFeatures that the driver refuses, so claims stay Pending: ${why}; ${remedy}`;
+  const message = `StorageClass ${object.metadata.name} has imageFeatures that the driver refuses, so PVCs remain Pending: ${why}; ${remedy}`;
   return [{ field: "parameters.imageFeatures", message }];
 }
 

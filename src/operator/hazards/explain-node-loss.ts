@@ -70,7 +70,7 @@ export function sayHowToAddCopies(pool: string): string {
     command`ceph osd pool set ${pool} min_size 2`,
   );
   return second === undefined
-    ? "raise its size in Ceph by one copy at a time"
+    ? "raise its size in Ceph by one replica at a time"
     : `${second}, and once its PGs are clean, ${third}`;
 }
 
@@ -80,7 +80,7 @@ const mostPools = 8;
 const causes: Readonly<Record<FragilePool["cause"], string>> = {
   size: "size is 1",
   minSize: "min_size equals size",
-  rule: "the CRUSH rule allows several copies or chunks on one host",
+  rule: "the CRUSH rule allows several replicas or chunks on one host",
   hosts: "OSDs of several CRUSH hosts share a node",
 };
 
@@ -98,7 +98,7 @@ export function explainPoolsInOneDomain(
   const remedy =
     sayHowToSpread({ ...first, spec: undefined }, type) ??
     `choose a CRUSH rule that puts only one in each ${type}`;
-  return `the loss of one ${type} can stop ${sayPools([first, ...others])}, because the CRUSH rule allows several copies or chunks in one ${type}; ${remedy}`;
+  return `the loss of one ${type} can stop ${sayPools([first, ...others])}, because the CRUSH rule allows several replicas or chunks in one ${type}; ${remedy}`;
 }
 
 function sayPools(all: readonly LaidOutPool[]): string {

@@ -63,7 +63,11 @@ test.each<[string, Scene, string]>([
     { pool: oneCopy },
     "size 2 && ceph osd pool set images min_size 1, and once its PGs are clean, run ceph osd pool set images size 3",
   ],
-  ["a name that fits no command", { pool: { ...oneCopy, pool_name: "--a" } }, "one copy at a time"],
+  [
+    "a name that fits no command",
+    { pool: { ...oneCopy, pool_name: "--a" } },
+    "one replica at a time",
+  ],
   ["copies over OSDs", { pool: overOsds, spec: copies(3) }, "failureDomain to host"],
   ["the same without an object", { pool: overOsds }, "create-replicated images_host default host"],
   [

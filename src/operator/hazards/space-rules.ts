@@ -19,7 +19,7 @@ export const spaceRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all copies. With three hosts, these are only the other OSDs of the same host.",
+      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all replicas. With three hosts, these are only the other OSDs of the same host.",
     remedy:
       "See the figures with [`jackdaw capacity`](../disks/capacity.md). Add a disk beside the OSD that would fill, or [get space back](../disks/free-space.md).",
     find: (_cluster, { space }) => (space === undefined ? [] : lossThatFills(space)),
@@ -48,7 +48,7 @@ const lossThatFills = onceFor((space: SpaceFacts): HazardFinding[] => {
   // The message has no figures and names no OSD: under writes, the worst disk changes from pass to
   // pass, and each change of the message would be a new event.
   const message =
-    "if one disk fails, its data may not fit on the OSDs that must take it, and Ceph cannot restore all copies; see which with jackdaw capacity, and add a disk there or get space back (docs/disks/free-space.md)";
+    "if one disk fails, its data may not fit on the OSDs that must take it, and Ceph cannot restore all replicas; see which with jackdaw capacity, and add a disk there or get space back (docs/disks/free-space.md)";
   return [{ field: "spec.storage", message }];
 });
 

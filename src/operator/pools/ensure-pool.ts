@@ -16,6 +16,7 @@ import { done, recheckDelay, type StepOutcome } from "../reconciler/pass/outcome
 import type { Act } from "../reconciler/pass/pass.ts";
 import type { Sentence } from "../reconciler/pass/pass-result.ts";
 import type { DifferingSetting } from "../reconciler/status/undone-change.ts";
+import { counted } from "../text.ts";
 import { ensureCreationOptions } from "./creation-options.ts";
 import { countDomains, isPlain, placesOf } from "./crush-places.ts";
 import { neededDomains, ruleOf, wantedPlaces } from "./crush-rules.ts";
@@ -244,7 +245,7 @@ function askToShrink(
   wanted: string,
 ): Promise<Permission | Refusal> {
   return gate(pass, {
-    what: `reduce pool ${pool_name} from ${size} to ${wanted} copies`,
+    what: `reduce pool ${pool_name} from ${size} to ${counted(Number(wanted), "replica")}`,
     request: { yes: "its spec asks for that" },
     ownership: { yes: "it belongs to no other service" },
     contents: nothing,

@@ -24,7 +24,7 @@ export function sayTrouble(
     case "noStretchRule":
       return `Pool ${pool} waits until the CephCluster has OSDs in both zones, and enables stretch mode`;
     case "notStretchable":
-      return `Pool ${pool}: a stretch cluster has only replicated pools with two copies in each zone; set replicated.size to 4`;
+      return `Pool ${pool}: a stretch cluster has only replicated pools with two replicas in each zone; set replicated.size to 4`;
     case "settingsRejected":
       return `Ceph rejects settings of pool ${pool}: ${trouble.rejected.map(sayRejected).join("; ")}`;
     case "unplaced":
@@ -33,7 +33,7 @@ export function sayTrouble(
       const { has, canWrite } = trouble;
       const effect = canWrite ? "less redundancy than requested" : "clients cannot write";
       const advice =
-        "add some, reduce the number of copies or chunks, or choose a smaller failureDomain";
+        "add some, reduce the number of replicas or chunks, or choose a smaller failureDomain";
       return [
         `${sayNeeds(pool, trouble)}, but there ${plural(has, "is", "are")} ${has}: ${effect}`,
         advice,
@@ -59,7 +59,7 @@ function sayAddingCopies({
   needed,
   pgs,
 }: Extract<PoolTrouble, { type: "addingCopies" }>): string {
-  const copies = `${needed} ${isErasureCoded(pool) ? "chunks" : "copies"}`;
+  const copies = `${needed} ${isErasureCoded(pool) ? "chunks" : "replicas"}`;
   const progress =
     pgs === undefined
       ? `no mgr says whether its placement groups have ${copies}`
@@ -102,7 +102,7 @@ export function sayObstacle(pool: string, obstacle: CreationObstacle | SettingsO
     case "poolTypeConflict":
       return `Pool ${pool} ${sayConflict(obstacle.conflict)}; revert the spec, or create a new pool and move the data`;
     case "sizeUnsafe":
-      return `Pool ${pool} keeps its size: its CRUSH rule puts ${obstacle.copies} copies into each ${obstacle.failureDomain}, so size ${obstacle.size} would leave all copies in one; revert replicated.size, or change the rule: ${sayHowToSpread}`;
+      return `Pool ${pool} keeps its size: its CRUSH rule puts ${obstacle.copies} replicas into each ${obstacle.failureDomain}, so size ${obstacle.size} would leave all replicas in one; revert replicated.size, or change the rule: ${sayHowToSpread}`;
   }
 }
 
@@ -249,7 +249,7 @@ function sayWhyRuleStays(pool: string, why: WhyRuleStays): string {
     case "ruleOfOthers":
       return `the operator does not replace the custom CRUSH rule ${why.rule}; to keep it or to choose another one, set parameters.crush_rule`;
     case "copiesUnnamed":
-      return "add replicated.replicasPerFailureDomain to the spec; with 1 and enableCrushUpdates: true, Ceph moves each copy to its own failure domain";
+      return "add replicated.replicasPerFailureDomain to the spec; with 1 and enableCrushUpdates: true, Ceph moves each replica to its own failure domain";
     case "tooFewDomains":
       return `it needs ${why.needs} failure domains, but the placement in its spec has only ${why.has}`;
     case "updatesOff":

@@ -93,7 +93,7 @@ describe("more copies stop no client", () => {
       state: "waiting",
       reason: "AddingCopies",
       message:
-        "Pool a has size 2 and min_size 1 on its way to 3 and 2, so that its clients can go on: 0 of 1 placement groups have 2 copies",
+        "Pool a has size 2 and min_size 1 on its way to 3 and 2, so that its clients can go on: 0 of 1 placement groups have 2 replicas",
     });
   });
 

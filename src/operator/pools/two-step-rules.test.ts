@@ -209,7 +209,7 @@ describe("a pool with two copies in each rack that shrinks to two copies", () =>
   test("reports the rule and the remedy", async () => {
     expect((await ensure(pairs(two))).outcome).toMatchObject({
       message: expect.stringContaining(
-        "puts 2 copies into each rack, so size 2 would leave all copies in one; revert replicated.size",
+        "puts 2 replicas into each rack, so size 2 would leave all replicas in one; revert replicated.size",
       ),
     });
   });

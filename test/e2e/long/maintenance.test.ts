@@ -261,7 +261,7 @@ describe("an OSD that is down and out", () => {
   afterAll(() => local?.stop());
 
   test(
-    "keeps the cluster from being Ready only while PGs lack copies, and stays a fault",
+    "keeps the cluster from being Ready only while PGs are missing replicas, and stays a fault",
     async () => {
       const disk = devices["node2"]?.[0] ?? "";
       const metadata = await ceph<{ id: number; bluestore_bdev_partition_path: string }[]>(

@@ -181,7 +181,7 @@ describe("a stretch cluster with one node in each zone", () => {
         await requestCpu("12m");
         await eventually(
           "the status names the site",
-          async () => expect(await clusterFindings()).toContain("no copy in zone west"),
+          async () => expect(await clusterFindings()).toContain("no replica in zone west"),
           { seconds: 240 },
         );
         await put("held");

@@ -200,8 +200,8 @@ describe("the page on replacing a disk", () => {
     expect(await reader.do(`${capacity.trim()} || true`)).toContain("The data has nowhere to go");
 
     await reader.do(annotate);
-    await untilMessageSays("cannot take all copies of pool");
-    await untilMessageSays("accept fewer copies");
+    await untilMessageSays("cannot take all replicas of pool");
+    await untilMessageSays("accept fewer replicas");
     await reader.do(stop);
     await untilMessageSays("it is down");
     await reader.do(destroy);

@@ -206,7 +206,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "an OSD that runs out of memory",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on node2 was OOMKilled (since <time>): its node has no memory left; make room on the node, or set resources.osd.limits.memory or lower osd_memory_target, so that it caches less",
+      "Starting OSDs: 2 of 3 up; <osd> on node2 was OOMKilled (since <time>): its node has no memory left; free resources on the node, or set resources.osd.limits.memory or lower osd_memory_target, so that it caches less",
     plant: (world) =>
       failAs(world, osdOf, { type: "crash", exitCode: 137, message: "", reason: "OOMKilled" }),
     values: { osd: "osd.1" },

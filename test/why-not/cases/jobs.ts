@@ -41,7 +41,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "no node has room for a Job's Pod",
       reason: "DetectingVersion",
       message:
-        "Detecting Ceph version of <image>: Job <job> cannot be scheduled (since <time>): 0/3 nodes are available: 3 Insufficient <resource>; make room on a node, or lower resources.cmd-reporter.requests",
+        "Detecting Ceph version of <image>: Job <job> cannot be scheduled (since <time>): 0/3 nodes are available: 3 Insufficient <resource>; free resources on a node, or lower resources.cmd-reporter.requests",
     },
     {
       spec: { resources: { "cmd-reporter": tooMuch } },
@@ -166,7 +166,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "no memory for a preparing Job",
       reason: "PreparingOSDs",
       message:
-        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> was OOMKilled (since <time>): its node has no memory left; make room on the node, or reserve memory with resources.prepareosd.requests.memory; the operator retries every 30 s",
+        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> was OOMKilled (since <time>): its node has no memory left; free resources on the node, or reserve memory with resources.prepareosd.requests.memory; the operator retries every 30 s",
     },
     {
       plant: (world) =>
@@ -201,7 +201,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "no node has room for a preparing Job",
       reason: "PreparingOSDs",
       message:
-        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> (also <others>) cannot be scheduled (since <time>): 0/3 nodes are available: 1 Insufficient <resource>; make room on a node, or lower resources.prepareosd.requests",
+        "Preparing OSDs: Job rook-ceph-osd-prepare-<node> (also <others>) cannot be scheduled (since <time>): 0/3 nodes are available: 1 Insufficient <resource>; free resources on a node, or lower resources.prepareosd.requests",
     },
     {
       spec: { resources: { prepareosd: tooMuch } },

@@ -101,7 +101,7 @@ export const osdFormCases: readonly WhyNotCase[] = [
     cause: "the data of a replaced OSD has nowhere to go",
     reason: "RemovingOSDs",
     message:
-      "Replacing <osd>: <count> PGs are left to move; no data is moving now; if the other OSDs cannot take all copies of pool <pool>, add a disk first",
+      "Replacing <osd>: <count> PGs are left to move; no data is moving now; if the other OSDs cannot take all replicas of pool <pool>, add a disk first",
     spec: fewDaemons,
     plant: (world) => {
       annotate(world, { "osd.rook.io/replace": "yes-really-replace-osd-1" });

@@ -84,7 +84,7 @@ export const storageCases: readonly WhyNotCase[] = [
         cause: "a pool with a failure domain that does not exist",
         reason: "NotEnoughDomains",
         message:
-          "Pool <pool> needs 3 failure domains of type <domain> with OSDs under root default, but there are 0: clients cannot write; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+          "Pool <pool> needs 3 failure domains of type <domain> with OSDs under root default, but there are 0: clients cannot write; add some, reduce the number of replicas or chunks, or choose a smaller failureDomain",
       },
       { replicated: { size: 3 }, failureDomain: "rack" },
       { domain: "rack" },
@@ -107,7 +107,7 @@ export const storageCases: readonly WhyNotCase[] = [
       cause: "more copies than failure domains",
       reason: "NotEnoughDomains",
       message:
-        "Pool <pool> needs <copies> failure domains of type host with OSDs under root default, but there are <domains>: less redundancy than requested; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+        "Pool <pool> needs <copies> failure domains of type host with OSDs under root default, but there are <domains>: less redundancy than requested; add some, reduce the number of replicas or chunks, or choose a smaller failureDomain",
     },
     { replicated: { size: 4 } },
     { copies: "4", domains: "3" },
@@ -135,7 +135,7 @@ export const storageCases: readonly WhyNotCase[] = [
         cause: "more chunks than failure domains",
         reason: "NotEnoughDomains",
         message:
-          "Pool <pool> needs <chunks> failure domains of type host with OSDs under root default, but there are <domains>: clients cannot write; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+          "Pool <pool> needs <chunks> failure domains of type host with OSDs under root default, but there are <domains>: clients cannot write; add some, reduce the number of replicas or chunks, or choose a smaller failureDomain",
       },
       { erasureCoded: { dataChunks: 4, codingChunks: 2 } },
       { chunks: "6", domains: "3" },

@@ -34,7 +34,7 @@ test("the summary of a plan for 1,000 OSDs fits on one screen", () => {
   const plan: Plan = {
     ...empty,
     irreversible: [
-      'CephBlockPool "rook-ceph/mgr": The operator will reduce pool .mgr from 3 to 2 copies',
+      'CephBlockPool "rook-ceph/mgr": The operator will reduce pool .mgr from 3 to 2 replicas',
     ],
     objects: [
       ...daemons.map((name) => ({
@@ -67,7 +67,7 @@ and restart 1004 daemons.
 
 These acts cannot be undone:
   CephBlockPool "rook-ceph/mgr": The operator will reduce pool .mgr from 3 to 2
-    copies
+    replicas
 
 The operator would delete:
   Job rook-ceph/job-0, rook-ceph/job-1, rook-ceph/job-2 and 197 more

@@ -110,7 +110,7 @@ function packetMarks(plan: Plan, facts: NodeFacts, mayBeStopped: PolicyTest): Ma
       });
     }
     const words =
-      "give the nodes, the switches and the tunnels between them the same MTU. The MTU of Pods must leave room for the CNI plugin's header, such as 50 bytes for VXLAN";
+      "give the nodes, the switches and the tunnels between them the same MTU. The MTU of Pods must be smaller by the size of the CNI plugin's header, such as 50 bytes for VXLAN";
     const restart =
       "if you change the MTU of Pods, restart Ceph's Pods, one node at a time: running Pods can keep their MTU, and the probe tries only new ones";
     return failed("network", nodes, {

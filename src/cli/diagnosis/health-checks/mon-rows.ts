@@ -11,7 +11,7 @@ const leastMonPercent = 10;
 const usualMonPercent = 30;
 
 const freeMonSpace: Readonly<Advice> = advise(
-  "free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that folder",
+  "free space on the file system of `dataDirHostPath` on the mon's node, such as unused images and old logs, or enlarge it or the mon's PVC; delete nothing in that directory",
 );
 export const helpWithClocks: Readonly<Advice> = advise(
   "let all nodes use the same time servers (NTP, chrony); Ceph may need 5 minutes to notice",
@@ -173,7 +173,7 @@ export const monRows: readonly Row[] = [
     codes: ["MGR_MODULE_DEPENDENCY"],
     severity: "warning",
     meaning:
-      "Ceph's image lacks something that a module of the mgr needs, so the module does not run",
+      "Ceph's image is missing something that a module of the mgr needs, so the module does not run",
     remedy: () => [advise(`use another image in \`cephVersion.image\`, or ${disableModule}`)],
   },
   {

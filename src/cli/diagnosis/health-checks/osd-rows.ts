@@ -40,7 +40,7 @@ export const osdRows: readonly Row[] = [
     codes: ["OSD_DOWN", ...bucketTypes.map((type) => `OSD_${type}_DOWN`)],
     severity: "fault",
     meaning:
-      "the data of these OSDs lacks a replica, until they return or Ceph has copied it elsewhere",
+      "the data of these OSDs is missing a replica, until they return or Ceph has copied it elsewhere",
     remedy: (named) => [
       advise("bring back their nodes and disks; to list these OSDs", command`ceph osd tree down`),
       seeWhyDown(named, "CephCluster"),
@@ -81,7 +81,7 @@ export const osdRows: readonly Row[] = [
     codes: ["TOO_FEW_OSDS"],
     severity: "warning",
     meaning:
-      "there are fewer OSDs than a pool has replicas by default, so pools may lack replicas, or not work at all",
+      "there are fewer OSDs than a pool has replicas by default, so pools may be missing replicas, or not work at all",
     remedy: (named) => [
       named.isRook
         ? advise(
@@ -179,7 +179,7 @@ export const osdRows: readonly Row[] = [
     codes: ["OSD_SLOW_PING_TIME_FRONT", "OSD_SLOW_PING_TIME_BACK"],
     severity: "warning",
     meaning:
-      "OSDs answer each other slowly, so clients are slow too; it can stay for 15 minutes after a restart",
+      "OSDs answer each other slowly, so clients are slow too; the warning can remain for 15 minutes after a restart",
     remedy: () => [
       advise(
         "check the network between these nodes for lost packets, overload and different MTUs, and the nodes for a lack of CPU",

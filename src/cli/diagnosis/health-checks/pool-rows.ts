@@ -103,7 +103,7 @@ export const poolRows: readonly Row[] = [
   {
     codes: ["PG_NOT_DEEP_SCRUBBED", "PG_NOT_SCRUBBED"],
     severity: "warning",
-    meaning: "scrubs are late, so damaged replicas stay unnoticed; Ceph scrubs only clean PGs",
+    meaning: "scrubs are late, so damaged replicas remain unnoticed; Ceph scrubs only clean PGs",
     remedy: (named) => [
       unsetFlags(named, "remove the flags that stop them", ["noscrub", "nodeep-scrub"]),
       offer("scrub a PG now", command`ceph pg deep-scrub ${named.pg}`),
@@ -118,7 +118,7 @@ export const poolRows: readonly Row[] = [
   {
     codes: ["POOL_SCRUB_FLAGS"],
     severity: "warning",
-    meaning: "a pool is not scrubbed, so its damaged replicas stay unnoticed",
+    meaning: "a pool is not scrubbed, so its damaged replicas remain unnoticed",
     remedy: () => [
       advise('set `noscrub` and `nodeep-scrub` to "false" in the `parameters` of its spec'),
     ],
@@ -224,7 +224,7 @@ export const poolRows: readonly Row[] = [
   {
     codes: ["CACHE_POOL_NEAR_FULL", "CACHE_POOL_NO_HIT_SET"],
     severity: "warning",
-    meaning: "a cache tier cannot make room, so its clients may have to wait",
+    meaning: "a cache tier cannot free any space, so its clients may have to wait",
     remedy: () => [
       advise(
         "the operator manages no cache tiers, and Ceph has deprecated them; flush and remove it as Ceph's manual describes",

@@ -300,7 +300,7 @@ test("a full OSD in a cluster with room is an imbalance, with the balancer and t
 
   expect(status.problems).toMatchObject([
     {
-      summary: "Clients cannot write: osd.3 is full, although the cluster has room",
+      summary: "Clients cannot write: osd.3 is full, although the cluster has free space",
       detail: expect.stringMatching(
         /^osd\.3 is 96% full with \d+ PGs, and the OSDs of class \w+ average 41% with \d+; the balancer is off$/,
       ),

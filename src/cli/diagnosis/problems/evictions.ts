@@ -70,7 +70,7 @@ export function evictionProblems(seen: Observed): Problem[] {
       since: evictions.at(-1)?.at,
       help: [
         advise(
-          "make room on the node, and give the daemons resources.requests and priorityClassNames",
+          "free memory or disk space on the node, and give the daemons resources.requests and priorityClassNames",
         ),
         ...(last.node ? [advise("for details", command`kubectl describe node ${last.node}`)] : []),
       ],

@@ -186,7 +186,7 @@ test("a crashing OSD that Ceph has purged is called a leftover", async () => {
 test.each([
   [
     "D | exec: --> 1 fast devices were passed, but none are available",
-    "has no room for another OSD",
+    "has no free space for another OSD",
   ],
   [
     "E | cephosd: [2026-01-01 10:00:00,1][ceph_volume.process][INFO  ] stderr Error EEXIST: entity osd.4 exists but key does not match",

@@ -180,7 +180,7 @@ function setProblems(path: string, set: GivenSet): SpecProblem[] {
     add(
       "name",
       name,
-      `a claim would be named ${unfit ?? name}…; use at most ${longestId} lower-case letters, digits and hyphens for that`,
+      `a PVC would be named ${unfit ?? name}…; use at most ${longestId} lower-case letters, digits and hyphens for that`,
     );
   if (count > mostInSet) add("count", count, `it must be at most ${mostInSet}`);
   if (!isLabelValue(deviceClass))

@@ -37,12 +37,12 @@ export function poolProblems(spec: PoolSpec, prefix = ""): SpecProblem[] {
       replicated?.size,
       "replicated.size or erasureCoded.dataChunks and codingChunks must be set",
     );
-  if (copies > 10) problem("replicated.size", copies, "Ceph supports at most 10 copies");
+  if (copies > 10) problem("replicated.size", copies, "Ceph supports at most 10 replicas");
   if (copies === 1 && replicated?.requireSafeReplicaSize === true)
     problem(
       "replicated.size",
       1,
-      "a single copy is not safe: increase it, or set replicated.requireSafeReplicaSize to false",
+      "a single replica is not safe: increase it, or set replicated.requireSafeReplicaSize to false",
     );
   const each = copiesPerDomainOf(spec);
   if (each > 1 && copies > 0 && (copies <= each || copies % each !== 0))

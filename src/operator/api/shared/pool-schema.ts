@@ -2,7 +2,7 @@ import { z } from "zod";
 import { acts, flag, oneOf, rules, text, textLike, texts, whole } from "./fields.ts";
 
 const classOf = (which: string) =>
-  z.string().min(1).describe(`Device class of the ${which} copies.`);
+  z.string().min(1).describe(`Device class of the ${which} replicas.`);
 
 const replicated = z
   .object({
@@ -35,7 +35,7 @@ const replicated = z
       .optional()
       .meta(acts("reported")),
   })
-  .describe("Replication: store full copies of each object.")
+  .describe("Replication: store full replicas of each object.")
   .optional();
 
 const erasureCoded = z

@@ -78,7 +78,7 @@ describe("a StorageClass without a driver", () => {
     await createClass(world, "block", rbd);
     await register(JSON.stringify({ [`other-${rbd}`]: "node2" }));
     expect(await messageOf(world)).toContain(
-      `claims of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; install the drivers with "jackdaw manifests" or the charts`,
+      `PVCs of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; install the drivers with "jackdaw manifests" or the charts`,
     );
     expect(await world.condition("Ready")).toMatchObject({ status: "True" });
 
@@ -93,7 +93,7 @@ describe("a StorageClass without a driver", () => {
     expect(await messageOf(world)).not.toContain("contains no Driver");
     await world.kube.create(Driver, cephfsDriver(namespace));
     expect(await messageOf(world)).toContain(
-      `claims of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; create a Driver (drivers.csi.ceph.io) of that name in namespace rook-ceph, or create the class again with another provisioner: there is ${cephfs}`,
+      `PVCs of StorageClass block get no volumes, because Kubernetes has no CSI driver ${rbd}; create a Driver (drivers.csi.ceph.io) of that name in namespace rook-ceph, or create the class again with another provisioner: there is ${cephfs}`,
     );
 
     await world.kube.create(Driver, {

@@ -52,7 +52,7 @@ export function explainCsi(fact: CsiFact): string {
     case "noDriver":
       return `ceph-csi-operator is installed, but namespace ${fact.namespace} contains no Driver (drivers.csi.ceph.io), so it provides no volumes; create one for RBD or CephFS, as docs/install/drivers.md describes`;
     case "classWithoutDriver":
-      return `claims of StorageClass ${sayObjects(fact.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(fact.provisioners)}; ${explainHowToGetDriver(fact.namespace, fact.drivers)}`;
+      return `PVCs of StorageClass ${sayObjects(fact.classes)} get no volumes, because Kubernetes has no CSI driver ${sayObjects(fact.provisioners)}; ${explainHowToGetDriver(fact.namespace, fact.drivers)}`;
     case "staleConfig":
       return `ConfigMap ${fact.namespace}/${rooksCsiConfig} lists mons that no longer exist (${fact.gone.join(", ")}), and the operator does not update it; if CSI drivers of Rook 1.19 or earlier still run, write ${fact.present.join(", ")} into it and move to ceph-csi-operator; otherwise delete it`;
     case "keyTypeRefused":

@@ -377,7 +377,7 @@ describe("the report about a drain", () => {
       { osds: [osd(1, 2, at)], regime: { ...regime, waiting: ["node3"] } },
       [
         "node2 is cordoned: osd.1 is down (since 12:04:31Z); its data stays where it is (noout) until 12:34:31Z",
-        "the OSDs of node3 may be evicted once those of node2 are back and every PG has all its copies",
+        "the OSDs of node3 may be evicted once those of node2 are back and every PG has all its replicas",
       ],
     ],
     [

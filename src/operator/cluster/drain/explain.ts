@@ -60,7 +60,7 @@ export function explainDrain(story: DrainStory): string[] {
     );
   if (regime?.type === "domain" && regime.waiting.length > 0)
     sentences.push(
-      `the OSDs of ${regime.waiting.join(", ")} may be evicted once those of ${regime.domain} are back and every PG has all its copies`,
+      `the OSDs of ${regime.waiting.join(", ")} may be evicted once those of ${regime.domain} are back and every PG has all its replicas`,
     );
   return sentences;
 }
@@ -75,7 +75,7 @@ export function sayUnclean({ pgmap }: Pick<CephStatus, "pgmap">): string {
     ({ state_name }) => isOnItsWay(state_name) || hasWord(state_name, "creating", "unknown"),
   );
   const lacksPlaces = hasPgWith(pgs, "undersized") && !mayImprove;
-  return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its copies${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
+  return `PodDisruptionBudget ${names.osdBudget} allows no eviction until every PG has all its replicas${lacksPlaces ? `; ${ifNeverClean}` : ""}`;
 }
 
 /** Says for which pools the budget is closed; empty without any. */
@@ -138,7 +138,7 @@ export function remedyForBudget(
         return "it waits until a mgr reports the PGs; bring a mgr back";
       return awaitsPods
         ? "bring the other OSDs back first"
-        : `it waits until every PG has all its copies; ${ifNeverClean}`;
+        : `it waits until every PG has all its replicas; ${ifNeverClean}`;
     case "mon":
       return "a majority of the mons has to keep running; run three or more in quorum, on different nodes";
     case "movable":

@@ -93,7 +93,7 @@ describe("the status names the budget that a drain waits for, and a remedy that 
     [
       "a pool has more copies than there are nodes",
       { nodes: 3, devices: { node1: two, node3: two }, spec: {} },
-      "PodDisruptionBudget rook-ceph-osd allows no eviction from node1: it waits until every PG has all its copies",
+      "PodDisruptionBudget rook-ceph-osd allows no eviction from node1: it waits until every PG has all its replicas",
     ],
   ])("%s", async (_case, options, sentence) => {
     const world = await createSettledWorld(options);
@@ -115,7 +115,7 @@ describe("the status names the budget that a drain waits for, and a remedy that 
     const world = await createSettledWorld({ devices: { node1: two, node3: two } });
 
     expect((await sayOf(world)).message).toContain(
-      "PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its copies",
+      "PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its replicas",
     );
   });
 

@@ -114,7 +114,7 @@ describe("draining nodes", () => {
       expect.stringMatching(/^rook-ceph-osd-.*disruption budget/),
     ]);
     expect((await world.cluster()).status?.message).toContain(
-      "the OSDs of node3 may be evicted once those of node2 are back and every PG has all its copies",
+      "the OSDs of node3 may be evicted once those of node2 are back and every PG has all its replicas",
     );
 
     uncordon(world, "node2");
@@ -373,7 +373,7 @@ describe("draining nodes", () => {
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
       message: expect.stringContaining(
-        "; PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its copies;",
+        "; PodDisruptionBudget rook-ceph-osd allows no eviction until every PG has all its replicas;",
       ),
     });
   });

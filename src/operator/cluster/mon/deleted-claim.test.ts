@@ -32,6 +32,6 @@ test("a lost mon whose Pod alone keeps its deleted claim is not stopped to make 
   expect((await monsOf(world)).monmap).toContain("b");
   expect(await world.names(PersistentVolumeClaim)).toContain("rook-ceph-mon-b");
   expect(JSON.stringify(await world.condition("Progressing"))).toContain(
-    "only its Pod keeps the deleted claim rook-ceph-mon-b",
+    "only its Pod keeps the deleted PVC rook-ceph-mon-b",
   );
 });

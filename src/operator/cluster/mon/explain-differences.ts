@@ -47,7 +47,7 @@ function sayDifference(
       };
     case "storageClass":
       return {
-        what: `mon ${mon.id} has a claim of the class ${quoted(difference.has)}, but spec.mon requests ${quoted(difference.asked)}`,
+        what: `mon ${mon.id} has a PVC of the class ${quoted(difference.has)}, but spec.mon requests ${quoted(difference.asked)}`,
         remedy: replace,
       };
   }

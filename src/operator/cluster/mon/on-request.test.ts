@@ -113,7 +113,7 @@ describe("on request, the operator replaces a mon", () => {
     const world = await startWith(3, { ...spec, ...ofClass("gp2") });
     await world.kube.mergePatch(CephCluster, request, { spec: ofClass("gp3") });
     expect(await messageAtRest(world)).toContain(
-      'mon a has a claim of the class "gp2", but spec.mon requests "gp3" (likewise mon b and c): replace the mon with kubectl',
+      'mon a has a PVC of the class "gp2", but spec.mon requests "gp3" (likewise mon b and c): replace the mon with kubectl',
     );
     await ask(world, "a");
 

@@ -260,7 +260,7 @@ export function helpWithLostNode({ id, claims }: PlacedOsd, namespace: string): 
     ];
   return [
     advise(
-      `if another node can attach the volumes of its claims, delete Deployment ${names.osd(id)}, and the OSD starts there`,
+      `if another node can attach the volumes of its PVCs, delete Deployment ${names.osd(id)}, and the OSD starts there`,
     ),
     advise("if they are lost, replace the OSD", requestCommand("replace", id, namespace)),
   ];
@@ -288,7 +288,7 @@ export function sayReleaseRefused(release: string, words: string): string {
 
 /** For a `security.kms` that the operator cannot use. */
 export function sayKeyStore(problems: readonly SpecProblem[]): string {
-  return `Starting OSDs: ${sayProblems(problems)}; until then the operator neither creates nor updates OSDs on encrypted volume claims`;
+  return `Starting OSDs: ${sayProblems(problems)}; until then the operator neither creates nor updates OSDs on encrypted PVCs`;
 }
 
 /** The warnings about encrypted OSDs that may not start again. */
@@ -324,7 +324,7 @@ export function explainPlaces(
   return [
     ...misplaced.slice(0, 1).map(({ id, host, bucket, location }) => {
       const help = `run ceph osd crush move ${host} ${location.join(" ")}`;
-      return `CRUSH has osd.${id} in ${bucket}, unlike its volumes${others(misplaced)}, so copies of the same data may fail together; ${help}`;
+      return `CRUSH has osd.${id} in ${bucket}, unlike its volumes${others(misplaced)}, so replicas of the same data may fail together; ${help}`;
     }),
     ...overweight.slice(0, 1).map(({ id, weight, size }) => {
       const help = `run ceph osd crush reweight osd.${id} ${size.toFixed(4)}`;
@@ -357,5 +357,5 @@ export function explainSets({ context: { spec } }: World, osds: readonly PlacedO
 /** OSDs that are down and have no Deployment, while PGs lack copies. */
 export function sayMissed(ids: readonly number[]): string {
   const osds = sayObjects(ids.map((id) => `osd.${id}`));
-  return `PGs lack copies, and ${osds} ${plural(ids.length, "is", "are")} down without a Deployment; select the disk in the spec again, or add another one`;
+  return `PGs are missing replicas, and ${osds} ${plural(ids.length, "is", "are")} down without a Deployment; select the disk in the spec again, or add another one`;
 }

@@ -38,7 +38,7 @@ describe("why an OSD must not stop", () => {
     [
       "names a pool with missing copies",
       { bad_become_inactive: ["1.0"] },
-      "1 PG of pool .mgr (size 3, min_size 2) would become inactive, because copies are missing",
+      "1 PG of pool .mgr (size 3, min_size 2) would become inactive, because replicas are missing",
     ],
     [
       "names the pool of inactive PGs",

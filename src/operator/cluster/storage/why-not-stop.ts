@@ -15,7 +15,7 @@ export function whyNotStop(refusal: OsdStopRefusal, pools: readonly PoolDetail[]
     case "noAnswer":
       return `the active mgr does not answer whether it is safe to stop: ${refusal.words}`;
     case "lastInSite":
-      return `some PGs would have no copy in ${refusal.site.type} ${refusal.site.name}, and in stretch mode their clients would wait; they need a second copy there first, so bring back any OSD that is down there, or add a storage node (see docs/sites/stretch.md)`;
+      return `some PGs would have no replica in ${refusal.site.type} ${refusal.site.name}, and in stretch mode their clients would wait; they need a second replica there first, so bring back any OSD that is down there, or add a storage node (see docs/sites/stretch.md)`;
     case "refused":
       return `Ceph says it is not ok to stop: ${sayReport(refusal.report, pools) || refusal.words}`;
   }
@@ -47,7 +47,7 @@ function sayReport(report: OsdStopReport, pools: readonly PoolDetail[]): string 
 
 /** Why a pool's PGs would become inactive, or what a user can do about it. */
 function sayCause(pool: PoolDetail | undefined): string {
-  if (pool === undefined || pool.size > pool.min_size) return ", because copies are missing";
+  if (pool === undefined || pool.size > pool.min_size) return ", because replicas are missing";
   if (pool.size > 1) return "; raise its size or lower min_size";
   const withoutObject = sayHowToAddCopies(pool.pool_name);
   return `; raise its replicated.size, or if no object describes it, ${withoutObject}; or set skipUpgradeChecks: then its clients wait while the OSD restarts`;

@@ -19,7 +19,7 @@ export function explainStretch(
     case "refused":
       return `Ceph refuses to enable stretch mode: ${fact.words}; it needs the same capacity in both zones, and only replicated pools with the default size`;
     case "oneHost":
-      return `pools lack a copy, because only one host has OSDs in ${fact.zones.join(" and ")}; add a storage node there`;
+      return `pools are missing a replica, because only one host has OSDs in ${fact.zones.join(" and ")}; add a storage node there`;
     case "noPool":
       return "Enabling stretch mode: waiting for the first pool, which the mgr creates once the OSDs are up";
     case "enabled":

@@ -105,7 +105,7 @@ describe("a site with two storage nodes", () => {
 
     expect(await scene.run(600)).toMatchObject({ hasStalled: false });
     expect(await scene.notUpdated()).toEqual(scene.idsOn("node2"));
-    expect(await scene.status()).toContain("would have no copy in zone east");
+    expect(await scene.status()).toContain("would have no replica in zone east");
   });
 
   test("begins no migration after a disk has failed", async () => {
@@ -123,7 +123,7 @@ describe("a site with two storage nodes", () => {
     drain("node1");
 
     expect(await run(60)).toEqual({ hasStalled: false, mostDown: 1 });
-    expect(await status()).toMatch(/no more OSDs may be evicted: .* no copy in zone east/);
+    expect(await status()).toMatch(/no more OSDs may be evicted: .* no replica in zone east/);
   });
 
   test("holds the drain of its second node, also if its copies are spread over OSDs", async () => {
@@ -162,7 +162,7 @@ describe("a site with one storage node", () => {
     await change(moreCpu);
 
     expect(await run(90)).toMatchObject({ hasStalled: false });
-    expect(await status()).toContain("no copy in zone west");
+    expect(await status()).toContain("no replica in zone west");
   });
 
   test("can be drained, and the status says what clients will feel", async () => {

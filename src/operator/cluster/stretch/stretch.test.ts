@@ -233,7 +233,7 @@ describe("with one storage node in each zone", () => {
     expect(await reporterLevels()).toEqual(["osd"]);
     expect(await world.condition("Ready")).toMatchObject({
       status: "True",
-      message: expect.not.stringContaining("lack a copy"),
+      message: expect.not.stringContaining("missing a replica"),
     });
   });
 

@@ -183,7 +183,7 @@ describe("the operator leaves a cluster to Rook", () => {
     [
       "on a claim, from before Rook recorded the mode",
       (one: Deployment) => withVariable("ROOK_CV_MODE")(onClaim(one)),
-      "on LVM volumes inside volume claims",
+      "on LVM volumes inside PVCs",
     ],
     [
       "whose passphrase KMIP has",

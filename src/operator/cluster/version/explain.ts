@@ -195,9 +195,9 @@ const sayVersion = (version: CephVersion): string => sayLabel(formatCephVersion(
 function withRemedyOfTrial(trouble: Trouble, left: number): Trouble {
   const { code, detail = "" } = trouble;
   if (code === "unschedulable" && lacksRoom(detail))
-    return { ...trouble, help: "make room for one more Pod on that node" };
+    return { ...trouble, help: "free resources for one more Pod on that node" };
   // unlike `pods`, `count/pods` includes the finished Pods, which stay until their nodes are updated
   if (exceededLimits(detail).some(({ resource }) => resource === "count/pods"))
-    return { ...trouble, help: `the quota needs room for ${counted(left, "more Pod")}: raise it` };
+    return { ...trouble, help: `the quota must allow ${counted(left, "more Pod")}: raise it` };
   return trouble;
 }

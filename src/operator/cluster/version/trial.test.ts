@@ -477,7 +477,7 @@ describe("the image of a patch release", () => {
 
     await change(world, {}, 4);
     expect(await said(world)).toMatch(
-      /has no Pod.*the quota needs room for 3 more Pods.*set skipUpgradeChecks/,
+      /has no Pod.*the quota must allow 3 more Pods.*set skipUpgradeChecks/,
     );
 
     await world.kube.mergePatch(ResourceQuota, { ...key, name: "team" }, { spec: allow(3).spec });

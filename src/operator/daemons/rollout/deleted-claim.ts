@@ -40,7 +40,7 @@ export async function deletedClaimTrouble(
       return {
         what: "is not restarted",
         since: undefined,
-        detail: `only its Pod keeps the deleted claim ${name}`,
+        detail: `only its Pod keeps the deleted PVC ${name}`,
         help: `keep the volume, ${keepVolume}`,
       };
   }

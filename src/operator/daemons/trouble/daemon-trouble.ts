@@ -116,7 +116,7 @@ const helpToResumeReplacement = (deployment: Stored<Deployment>): Advice =>
 function scaleTrouble(deployment: Stored<Deployment>, scaled: ScaledDown, instances = 1): Trouble {
   if (scaled.by === "operator" && deployment.metadata.labels?.["ceph_daemon_type"] === "mon")
     return {
-      what: "is stopped to make room for its successor",
+      what: "is stopped so that its successor can start",
       since: undefined,
       help: "it is removed once that one is in quorum",
     };

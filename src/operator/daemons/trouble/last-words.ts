@@ -44,7 +44,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /bluefs enospc|bluefs _allocate (unable|allocation failed)|ENOSPC from bluestore|(_txc_add_transaction|_do_alloc_write) .*(No space left on device|failed to allocate)/,
-    "the OSD's own disk is too full or too fragmented: enlarge the disk; do not wipe it while PGs lack copies",
+    "the OSD's own disk is too full or too fragmented: enlarge the disk; do not wipe it while PGs are missing replicas",
   ],
   [
     /store\.db.*no space left on device/i,
@@ -82,7 +82,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /fast devices were passed, but none are available|has insufficient free space \(\d+ extents/,
-    "the metadata device or its volume group has no room for another OSD: lower databaseSizeMB, or name a free logical volume as this disk's metadataDevice",
+    "the metadata device or its volume group has no free space for another OSD: lower databaseSizeMB, or name a free logical volume as this disk's metadataDevice",
   ],
   [
     /has already bound to class/,

@@ -78,12 +78,12 @@ test.each([
   [
     "containerStatuses",
     "osd",
-    "make room on the node, or set resources.limits.memory or lower osd_memory_target, so that it caches less",
+    "free resources on the node, or set resources.limits.memory or lower osd_memory_target, so that it caches less",
   ],
   [
     "containerStatuses",
     "log-collector",
-    "make room on the node, or reserve memory with resources.requests.memory",
+    "free resources on the node, or reserve memory with resources.requests.memory",
   ],
   ["initContainerStatuses", "activate", "raise resources.limits.memory"],
 ])("only a limit that exists is to be raised after an OOM kill: %s %s", (field, name, help) => {

@@ -112,7 +112,7 @@ export function podTroubleOf(
           : `was rejected by its node (${pod.status.reason})`,
       since: readySince(pod),
       detail: pod.status.message,
-      help: "make room on the node",
+      help: "free resources on the node",
     };
   for (const container of containersOf(pod)) {
     const trouble = containerTrouble(pod, container, { now, fields, warning });
@@ -334,7 +334,7 @@ function lackOfMemory(
       : undefined;
   return {
     detail: "its node has no memory left",
-    help: `make room on the node, or ${useLess ?? `reserve memory with ${resources}.requests.memory`}`,
+    help: `free resources on the node, or ${useLess ?? `reserve memory with ${resources}.requests.memory`}`,
   };
 }
 
@@ -368,9 +368,9 @@ function schedulingHelp(
   pod: Pod,
   { node, nodes }: { readonly node: Node | undefined; readonly nodes: readonly Stored<Node>[] },
 ): Help {
-  if (lacksRoom(message)) return `make room on a node, or lower ${fields.resources}.requests`;
+  if (lacksRoom(message)) return `free resources on a node, or lower ${fields.resources}.requests`;
   if (/unbound immediate PersistentVolumeClaims|available persistent volumes to bind/.test(message))
-    return "its claim has no volume: check the claim's StorageClass, and that a free volume has its size and mode";
+    return "its PVC has no volume: check the PVC's StorageClass, and that a free volume has its size and mode";
   const pinned = pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
   // the scheduler looks at other Pods only on a node that fits otherwise, so a taint or a cordon in
   // the message is that of another node

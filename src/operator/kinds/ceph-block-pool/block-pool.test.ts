@@ -86,7 +86,7 @@ describe("a CephBlockPool", () => {
       status: "False",
       reason: "NotEnoughDomains",
       message:
-        "Pool wide needs 4 failure domains of type host with OSDs under root default, but there are 3: less redundancy than requested; add some, reduce the number of copies or chunks, or choose a smaller failureDomain",
+        "Pool wide needs 4 failure domains of type host with OSDs under root default, but there are 3: less redundancy than requested; add some, reduce the number of replicas or chunks, or choose a smaller failureDomain",
     });
 
     await change("wide", { replicated: { size: 3 } });

@@ -76,7 +76,7 @@ describe("the pool of a deleted CephBlockPool", () => {
     await remove(CephBlockPool, "builtin");
 
     expect(said("Destroying")).toEqual([
-      expect.stringContaining("will reduce pool .mgr from 3 to 1 copies"),
+      expect.stringContaining("will reduce pool .mgr from 3 to 1 replica"),
     ]);
   });
 

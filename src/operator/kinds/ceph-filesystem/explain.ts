@@ -98,7 +98,7 @@ export function explainFilesystem(filesystem: CephFilesystem, fact: FilesystemFa
       return `the first data pool stays ${fact.pool}, although spec.dataPools begins with ${dataPoolsOf(filesystem)[0]}: Ceph cannot change it; list it first, so that the spec tells a recovery the right pool`;
     case "poolHeld": {
       const ownName = filesystem.spec.preservePoolNames ? fact.pool : `data${fact.index}`;
-      return `pool ${fact.pool} keeps its copies and quotas, because spec.dataPools[${fact.index}] has no name and may be meant for another pool: ${fact.leftOver} has left the spec; give each entry the name of its pool, such as name: ${ownName} for ${fact.pool}`;
+      return `pool ${fact.pool} keeps its replicas and quotas, because spec.dataPools[${fact.index}] has no name and may be meant for another pool: ${fact.leftOver} has left the spec; give each entry the name of its pool, such as name: ${ownName} for ${fact.pool}`;
     }
     case "morePools":
       return `data pools that are not in the spec stay: ${fact.pools.join(", ")}; to manage them, add them to spec.dataPools`;

@@ -44,7 +44,7 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
     }
     case "osdsFull":
       return {
-        what: `Clients cannot write${fault.isClusterWide ? "" : ` to ${pools}`}: ${are} full${fault.hasRoom ? ", although the cluster has room" : ""}`,
+        what: `Clients cannot write${fault.isClusterWide ? "" : ` to ${pools}`}: ${are} full${fault.hasRoom ? ", although the cluster has free space" : ""}`,
         help: [helpWhenFull(fault.ratio, cluster), ...(fault.hasRoom ? [helpToEvenOut] : [])],
       };
     case "quotaReached":
@@ -68,7 +68,7 @@ export function explainFault(fault: Fault, cluster: Pick<CephCluster, "spec">): 
         ],
       };
     case "degraded":
-      return { what: `some data in ${pools} has fewer copies than requested`, help: bringBack };
+      return { what: `some data in ${pools} has fewer replicas than requested`, help: bringBack };
     case "nearlyFull":
       return {
         what: `${are} nearly full${fault.stopsRecovery ? ", which holds up recovery" : ""}, and one full OSD stops all writes to its pools`,
@@ -104,7 +104,7 @@ export function serveFromLastCopy(fault: Fault): Advice | undefined {
   const hasTooFewCopies = fault.code === "inactive" && hasWord(fault.first.state, "peered");
   if (!hasTooFewCopies || fault.osds.length === 0) return undefined;
   return advise(
-    "if the OSDs are lost for good, add others, and Ceph copies what is left. Until then, a replicated pool can serve from one copy, whose loss then loses new writes; set min_size back afterwards",
+    "if the OSDs are lost for good, add others, and Ceph copies what is left. Until then, a replicated pool can serve from one replica, whose loss then loses new writes; set min_size back afterwards",
     ...fault.pools.map((pool) => command`ceph osd pool set ${pool} min_size 1`),
   );
 }

@@ -18,7 +18,7 @@ const zone = z.object({
   arbiter: flag("No effect: only a zone of stretchCluster can be the arbiter.").meta(obsolete),
   name: text("Name of the zone, as in the node label failureDomainLabel.").meta(acts("reset")),
   volumeClaimTemplate: claimTemplate
-    .describe("Volume claim template for the mons in this zone.")
+    .describe("PVC template for the mons in this zone.")
     .optional()
     .meta(acts("reset")),
 });
@@ -97,7 +97,7 @@ export const daemonsFields = {
         .optional()
         .meta({ onRemoval: "fixed" }),
       volumeClaimTemplate: claimTemplate
-        .describe("Volume claim template for the mons' data, instead of dataDirHostPath.")
+        .describe("PVC template for the mons' data, instead of dataDirHostPath.")
         .optional()
         .meta(acts("reset")),
       zones: zones

@@ -78,7 +78,7 @@ export const securityFields = {
             .default(false),
           schedule: text("Cron schedule of the rotation. Defaults to @weekly."),
         })
-        .describe("Rotation of the keys of encrypted OSDs on volume claims.")
+        .describe("Rotation of the keys of encrypted OSDs on PVCs.")
         .nullable()
         .optional()
         .meta(acts("reset")),
@@ -92,7 +92,7 @@ export const securityFields = {
           ),
         })
         .describe(
-          "The key management service (KMS) that stores the keys of encrypted OSDs on volume claims.",
+          "The key management service (KMS) that stores the keys of encrypted OSDs on PVCs.",
         )
         .nullable()
         .optional()

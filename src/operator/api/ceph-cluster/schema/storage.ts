@@ -76,10 +76,7 @@ const deviceSet = z.object({
     .describe("Number of OSDs. Decreasing it removes no OSDs.")
     .meta(acts("reset")),
   encrypted: flag("Encrypt the volumes of new OSDs.").meta(acts("fixed")),
-  name: z
-    .string()
-    .describe("Name of the set, and prefix of its volume claims' names.")
-    .meta(acts("reset")),
+  name: z.string().describe("Name of the set, and prefix of its PVCs' names.").meta(acts("reset")),
   placement: placement
     .describe("Scheduling constraints of the OSDs.")
     .nullable()
@@ -102,7 +99,7 @@ const deviceSet = z.object({
   volumeClaimTemplates: z
     .array(claimTemplate)
     .describe(
-      "Volume claim templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing claims.",
+      "PVC templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing PVCs.",
     )
     .meta(acts("fixed")),
 });
@@ -157,11 +154,7 @@ export const storageFields = {
       scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(
         acts("reset"),
       ),
-      storageClassDeviceSets: z
-        .array(deviceSet)
-        .describe("OSDs on volume claims.")
-        .nullable()
-        .optional(),
+      storageClassDeviceSets: z.array(deviceSet).describe("OSDs on PVCs.").nullable().optional(),
       store: z
         .object({
           type: oneOf(

@@ -15,8 +15,8 @@ export function sayOutdated(
   if (isRequested === true) return asRequested;
   if (hasOtherData === true)
     return isOnClaim === true
-      ? "its data is on a volume claim, but spec.mon requests none"
-      : "its data is in dataDirHostPath, but spec.mon requests a volume claim";
+      ? "its data is on a PVC, but spec.mon requests none"
+      : "its data is in dataDirHostPath, but spec.mon requests a PVC";
   if (network !== undefined && network.onHost === asked.onHost)
     return `it listens on ${address ?? ""}, but spec.network.ipFamily is ${asked.family}`;
   return asked.onHost

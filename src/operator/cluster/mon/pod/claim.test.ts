@@ -153,7 +153,7 @@ test("mons in folders are replaced when the spec requests claims, and the status
   await world.reconcile(key);
   expect(await world.condition("Ready")).toMatchObject({
     message: expect.stringContaining(
-      "its data is in dataDirHostPath, but spec.mon requests a volume claim; mon d is joining",
+      "its data is in dataDirHostPath, but spec.mon requests a PVC; mon d is joining",
     ),
   });
   await world.settle();

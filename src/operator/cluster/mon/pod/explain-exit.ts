@@ -52,7 +52,7 @@ export function explainMonExit(trouble: Trouble, all: readonly Trouble[] = [trou
 function sayStores(code: StoreAnswer["code"], answers: readonly StoreAnswer[]): ExitWords {
   const places = sayObjects(
     answers.map(({ mon, node, claim }) =>
-      claim === "" ? `folder mon-${mon} on ${node}` : `claim ${claim}`,
+      claim === "" ? `folder mon-${mon} on ${node}` : `PVC ${claim}`,
     ),
   );
   if (code === "lostStore")

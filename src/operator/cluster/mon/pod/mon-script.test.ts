@@ -218,7 +218,7 @@ test.each<[string, string, string, Parameters<typeof start>]>([
   [
     "with the volume claim of another cluster",
     "its store belongs to another cluster",
-    `${wayBack}; only if nobody needs that cluster's data, remove claim rook-ceph-mon-a`,
+    `${wayBack}; only if nobody needs that cluster's data, remove PVC rook-ceph-mon-a`,
     [claim, "another cluster"],
   ],
   [
@@ -230,7 +230,7 @@ test.each<[string, string, string, Parameters<typeof start>]>([
   [
     "that has lost its volume, without a quorum of the others",
     lost,
-    `${quorum}; or bring back claim rook-ceph-mon-a`,
+    `${quorum}; or bring back PVC rook-ceph-mon-a`,
     [{ ...claim, ...exists }],
   ],
   [

@@ -61,7 +61,7 @@ describe("a device set", () => {
         (spec) => spec?.containers[0]?.resources?.requests?.["cpu"] === "100m",
       ),
     ).toHaveLength(2);
-    expect(await readiness(world)).toContain(`only its Pod keeps the deleted claim ${name}`);
+    expect(await readiness(world)).toContain(`only its Pod keeps the deleted PVC ${name}`);
   });
 
   test("does not excuse a device that the spec names and the nodes of its OSDs lack", async () => {
@@ -234,7 +234,7 @@ describe("a device set", () => {
     await world.clock.advance(120_000);
     await world.settle();
     expect(await readiness(world)).toContain(
-      `can attach the volumes of its claims, delete Deployment rook-ceph-osd-${id}`,
+      `can attach the volumes of its PVCs, delete Deployment rook-ceph-osd-${id}`,
     );
 
     await world.kube.delete(Deployment, { namespace, name: `rook-ceph-osd-${id}` });
@@ -254,7 +254,7 @@ describe("a device set", () => {
     await world.kube.delete(Deployment, key);
     await world.settle();
     expect(await readiness(world)).toMatch(
-      new RegExp(`${name} contains OSD 2.*if you have removed that OSD, delete the claim`),
+      new RegExp(`${name} contains OSD 2.*if you have removed that OSD, delete the PVC`),
     );
 
     const labels = { "ceph.rook.io/DeviceSetPVCId": null };
@@ -391,7 +391,7 @@ describe("an encrypted device set", () => {
     const [secret = "none"] = await passphrases(world);
     expect(await readiness(world)).toMatch(
       new RegExp(
-        `no passphrase opens it.*Secret ${secret}.*set security.kms.*delete the claim only if`,
+        `no passphrase opens it.*Secret ${secret}.*set security.kms.*delete the PVC only if`,
       ),
     );
 

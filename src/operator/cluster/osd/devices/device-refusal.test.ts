@@ -130,6 +130,6 @@ test.each([
   (code, name, isDeleted) => {
     const { help } = explainRefusalOfClaim({ code, name });
 
-    expect(help.includes("delete the claim")).toBe(isDeleted);
+    expect(help.includes("delete the PVC")).toBe(isDeleted);
   },
 );

@@ -142,7 +142,7 @@ export const helpWithLabel = (error: string): string =>
 
 /** The remedy for an OSD with the cluster's fsid that its maps have never had. */
 export const helpWithLostStore =
-  "the mons have lost their store, and the device may have the only copy of its data: keep it, and restore the mons' folders or claims, or rebuild their store from the OSDs";
+  "the mons have lost their store, and the device may have the only copy of its data: keep it, and restore the mons' directories or PVCs, or rebuild their store from the OSDs";
 
 /** Devices that would be OSDs if no error had occurred. */
 const failureCodes = [
@@ -375,13 +375,13 @@ function explainLayout(
   switch (refusal.code) {
     case "ofClaim":
       return say(
-        `contains OSD ${refusal.id}, which runs on a volume claim`,
+        `contains OSD ${refusal.id}, which runs on a PVC`,
         "do not select it as a node's device",
       );
     case "locked":
       return say(
         `is encrypted, and no passphrase opens it; without security.kms, the operator replaces a missing Secret ${refusal.secret} with a new passphrase`,
-        "do not reboot a node that still has it open; set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the claim only if its data is not needed",
+        "do not reboot a node that still has it open; set security.kms if the passphrase is in Vault, or restore that Secret, and set encrypted in the set; delete the PVC only if its data is not needed",
       );
     case "retired":
       return say(
@@ -451,7 +451,7 @@ export function explainRefusal(refused: Refused): ExplainedRefusal {
       };
     case "untold":
       return say(
-        "were refused too; the Job's answer had no room for their reasons",
+        "were refused too; the Job's answer was too long to include their reasons",
         "check the log of the Job's Pod",
       );
     case "loop":
@@ -540,7 +540,7 @@ export function explainRefusalOfClaim(refusal: DeviceRefusal): ExplainedRefusal 
   const explained = explainRefusal({ device: "", refusal });
   const deleteIt = (condition: string) => ({
     ...explained,
-    help: `${condition}, delete the claim, and the others of its OSD`,
+    help: `${condition}, delete the PVC, and the other PVCs of its OSD`,
     isOwn: true,
   });
   if (refusal.code === "removed") return deleteIt("if you have removed that OSD");

@@ -85,7 +85,7 @@ function sayStalled(
     down.length === 0
       ? ""
       : `${sayAre(down)} down, so bring ${plural(down.length, "it", "them")} back before anything else; `;
-  const stalled = `no data is moving now; ${bringBack}if the other OSDs cannot take all copies${ofPools}, add a disk first`;
+  const stalled = `no data is moving now; ${bringBack}if the other OSDs cannot take all replicas${ofPools}, add a disk first`;
   if (risk !== undefined)
     return `${stalled}; keep the disk of osd.${id}: it may hold the only copy of some data, because ${risks[risk]}`;
   // no disk follows a removed one, so the copies would be missing for good
@@ -94,7 +94,7 @@ function sayStalled(
     return `${stalled}, or lower replicated.size${forMgrs}`;
   }
   const force = `scale Deployment ${names.osd(id)} to 0 and run ceph osd destroy ${id} --force`;
-  return `${stalled}, or accept fewer copies for a while: ${force}`;
+  return `${stalled}, or accept fewer replicas for a while: ${force}`;
 }
 
 function sayStage({ now }: World, { osd, stage }: Removal): string {
@@ -107,7 +107,7 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
       if (stage.pgsLeft !== undefined) return `${stage.pgsLeft} PGs are ${marks.leftToMove}`;
       return stage.isUp
         ? "waiting for a mgr"
-        : "it is down, and Ceph has not restored all copies of its data yet";
+        : "it is down, and Ceph has not restored all replicas of its data yet";
     case "stopping":
       return stage.trouble ? `it ${sayTrouble(stage.trouble, now)}` : "stopping it";
     case "wiping":
@@ -117,7 +117,7 @@ function sayStage({ now }: World, { osd, stage }: Removal): string {
     case "refused":
       return stage.refusal.message;
     case "deletingClaims":
-      return "waiting for Kubernetes to delete its volume claims";
+      return "waiting for Kubernetes to delete its PVCs";
     case "ending":
       return "deleting its Deployment";
   }
@@ -146,8 +146,8 @@ function explainWipe(
 function explainDeletedClaims(osd: PlacedOsd, report: WipeReport | "unknown" | "nodeGone"): string {
   const hasFound = typeof report === "object" && report.wiped.length + report.left.length > 0;
   return hasFound
-    ? `deleted its volume claims; it ${explainWipe(osd, report)}`
-    : "deleted its volume claims (their data may remain until their provisioner erases it)";
+    ? `deleted its PVCs; it ${explainWipe(osd, report)}`
+    : "deleted its PVCs (their data may remain until their provisioner erases it)";
 }
 
 /** The event at the end of a removal. */
@@ -162,14 +162,14 @@ export function sayEnded(
   const next = {
     remove: "",
     migrate: "; creating it again",
-    replace: claims ? "; new claims take its id" : "; the next new disk of that node takes its id",
+    replace: claims ? "; new PVCs take its id" : "; the next new disk of that node takes its id",
   };
   return `${goal === "remove" ? "Purged" : "Destroyed"} osd.${id} and ${done}${next[goal]}`;
 }
 
 /** The event for a request that is older than the OSD which has the id now. */
 export const sayDropped = ({ id, uuid }: PlacedOsd, goal: RemovalGoal): string =>
-  `The operator drops an old request to ${goal} osd.${id}, and keeps its volume claims, because the request was for uuid ${uuid}, and another OSD has run with that id since; repeat the request only if you mean that one`;
+  `The operator drops an old request to ${goal} osd.${id}, and keeps its PVCs, because the request was for uuid ${uuid}, and another OSD has run with that id since; repeat the request only if you mean that one`;
 
 /**
  * What the event at the end of a removal adds if mons run on a node that has no OSD any more;

@@ -45,6 +45,6 @@ test("a migration that a restore of etcd brings back leaves the OSD that it has 
   expect(await restored.names(Job)).not.toContain("rook-ceph-osd-wipe-0");
   expect(migrated).toContain((await placedOsds(restored))[0]?.uuid);
   expect(restored.events().map(({ message }) => message)).toContainEqual(
-    expect.stringContaining("drops an old request to migrate osd.0, and keeps its volume claims"),
+    expect.stringContaining("drops an old request to migrate osd.0, and keeps its PVCs"),
   );
 });

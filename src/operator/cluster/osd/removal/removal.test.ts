@@ -236,7 +236,7 @@ describe("the replacement of an OSD", () => {
 
     const message = await readiness(world);
     expect(message).toContain(
-      "all copies of pool .mgr, add a disk first, or lower replicated.size, for .mgr in a CephBlockPool builtin-mgr",
+      "all replicas of pool .mgr, add a disk first, or lower replicated.size, for .mgr in a CephBlockPool builtin-mgr",
     );
     expect(message).not.toContain("--force");
   });

@@ -63,6 +63,6 @@ test("the event says whether the volumes of deleted claims were wiped", () => {
 
   expect(sayEnded(onClaims, "remove", { wiped: [], left: [] })).toContain("data may remain");
   expect(sayEnded(onClaims, "remove", { wiped: ["/dev/sdb"], left: [], fates })).toBe(
-    "Purged osd.1 and deleted its volume claims; it wiped volume /dev/sdb (data overwritten)",
+    "Purged osd.1 and deleted its PVCs; it wiped volume /dev/sdb (data overwritten)",
   );
 });

@@ -1,5 +1,5 @@
 # Snapshots of several volumes of manifests/volumes at the same moment. The snapshot-controller and the drivers need a setting
-# for them: see docs/volumes/group-snapshots.md.
+# for them: see docs/volumes/snapshots.md.
 apiVersion: groupsnapshot.storage.k8s.io/v1beta2
 kind: VolumeGroupSnapshotClass
 metadata:

@@ -20,7 +20,6 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Take a snapshot": "test/e2e/csi/quick-start.test.ts",
     "Remove everything": "test/e2e/support/quick-start.ts",
   },
-  "docs/volumes/snapshots.md": { "Enable snapshots": "test/e2e/csi/quick-start.test.ts" },
   "docs/operate/settings.md": {
     "Set a Ceph option": "test/e2e/long/documented-commands.test.ts",
   },
@@ -220,8 +219,9 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Delete the second PVC": "test/e2e/csi/shares-and-groups.test.ts",
     "Delete the first PVC": "test/e2e/csi/shares-and-groups.test.ts",
   },
-  "docs/volumes/group-snapshots.md": {
-    "Before you begin": "test/e2e/csi/shares-and-groups.test.ts",
+  "docs/volumes/snapshots.md": {
+    "Enable snapshots": "test/e2e/csi/quick-start.test.ts",
+    "Requirements of group snapshots": "test/e2e/csi/shares-and-groups.test.ts",
     "Enable group snapshots in the snapshot-controller": "test/e2e/csi/shares-and-groups.test.ts",
     "Enable group snapshots in the driver, with manifests":
       "test/e2e/csi/shares-and-groups.test.ts",

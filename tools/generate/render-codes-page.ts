@@ -9,6 +9,7 @@ import type {
   Meaning,
   Meanings,
 } from "../../src/operator/reconciler/status/meanings.ts";
+import { fileWarnings } from "./file-warnings.ts";
 
 /** One meaning of a reason, and who gives it. */
 interface Use extends Meaning {
@@ -33,15 +34,23 @@ export function codesPage(kinds: readonly KindDefinition[]): string {
     );
     return `\n## ${title}\n${sections.join("")}`;
   });
-  const isProblem = (code: string) => Object.values(catalog).some((entries) => code in entries);
+  const warnings = Object.entries(fileWarnings).map(
+    ([code, meaning]) => `\n### ${code}\n\n${meaning}\n${listOf(code)}`,
+  );
+  const isProblem = (code: string) =>
+    [...Object.values(catalog), fileWarnings].some((entries) => code in entries);
   const reasons = [...uses.keys()].filter((code) => !isProblem(code)).sort();
   return `# Codes of problems, conditions and events
 
-This page explains each code that \`jackdaw status\` or \`jackdaw probe\` prints in brackets, and each reason of a condition or an event. Search the page for your code.
+This page explains each code that \`jackdaw status\`, \`jackdaw probe\` or \`jackdaw check\` prints in brackets, and each reason of a condition or an event. Search the page for your code.
 The remedy on your screen is more exact than the remedy here, because it is based on your cluster.
 
 A code in capitals, such as \`OSD_DOWN\`, is one of Ceph's [health checks](health-checks.md).
 ${problems.join("")}
+## Warnings about files
+
+[\`jackdaw check -f\`](../install/check-manifests.md) reports these warnings, in addition to the [hazards](#hazards).
+${warnings.join("")}
 ## Reasons of conditions and events
 
 Each resource has the conditions \`Ready\` and \`Progressing\`. \`Ready\` means that everything matches the spec. For a CephCluster, it means that

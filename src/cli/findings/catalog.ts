@@ -337,7 +337,7 @@ export const catalog = {
       meaning:
         "The OSD map has entries in `pg_upmap_primaries`, which Linux ignores. So volumes that a kernel mounts can hang.",
       remedy:
-        "Turn the read balancer off, and [remove the entries](../operate/hazards.md#features-that-linux-lacks).",
+        "Set the balancer mode to `upmap`. Then remove each `pg_upmap_primary` entry that `ceph osd dump` lists, with the command that the message names. See also [ReadBalancer](#readbalancer).",
     },
     RootsOverlap: {
       meaning: "The autoscaler skips pools, because only some pools have a device class.",

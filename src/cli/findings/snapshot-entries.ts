@@ -4,7 +4,7 @@ export const snapshotEntries = {
     meaning:
       "A VolumeGroupSnapshot contains RBD images without `exclusive-lock`, so an application may have written between their snapshots.",
     remedy:
-      "[Enable the feature](../volumes/group-snapshots.md#prepare-rbd-volumes), and take a new group snapshot.",
+      "[Enable the feature](../volumes/snapshots.md#prepare-rbd-volumes), and take a new group snapshot.",
   },
   SnapshotNotDeleted: {
     meaning: "A deleted VolumeSnapshot still exists after 15 minutes.",

@@ -33,9 +33,12 @@ export const clusterRules = {
     ...ofCluster,
     level: "warning",
     needs: "field",
-    meaning: "The balancer's modes `read` and `upmap-read` need a feature that Linux lacks.",
-    remedy:
-      "Use the mode `upmap`; see [Features that Linux lacks](../operate/hazards.md#features-that-linux-lacks).",
+    meaning:
+      "The balancer's modes `read` and `upmap-read` need the feature `pg-upmap-primary`, which the Ceph client in the Linux kernel does not support. If even one pool uses this feature, **the volumes of all pools** can hang. A new RBD mount then times out, and `dmesg` shows `missing required protocol features`.",
+    remedy: [
+      "Use the mode `upmap`. If the cluster has no kernel clients, for example because it serves only S3, you can accept the hazard instead.",
+      "Ceph allows this feature only if its option `require_min_compat_client` is at least `reef`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise it.** Jackdaw never raises the option, but Rook raises it for these two modes. A cluster that you have moved from Rook may therefore [already use the feature](#primariesmoved).",
+    ].join("\n\n"),
     find: readBalancer,
   },
   OperatorLacksNetwork: {
@@ -52,9 +55,9 @@ export const clusterRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "The mons have a `public_network` or `cluster_network` that the spec does not ask for.",
+      "Ceph's configuration database has a `public_network` or `cluster_network` that the spec does not request, usually because Rook has stored it there. The daemons continue to use the stored range. If you disconnect that network, they cannot start.",
     remedy:
-      "[Remove the option, or add it to the spec](../operate/hazards.md#a-network-that-stays-in-ceph).",
+      "If you still need the network, add it to `network.addressRanges`. Otherwise, remove the option before you disconnect the network, for example with `jackdaw tools ceph config rm global cluster_network`. Then restart the OSDs, one at a time.",
     find: networksInMons,
   },
   ComponentMisspelled: {

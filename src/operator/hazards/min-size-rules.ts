@@ -14,9 +14,9 @@ export const minSizeRules = {
     level: "warning",
     needs: "object",
     meaning:
-      "The `min_size` of a pool is below Ceph's default, and lets it take writes that the loss of one more disk destroys.",
+      "The `min_size` of a pool is below Ceph's default, so the pool accepts writes when it has no redundancy left. If one more disk then fails, those writes are permanently lost.",
     remedy:
-      "[Raise it](../operate/hazards.md#a-low-min_size) as soon as the pool has its OSDs again.",
+      "Increase `min_size`; for a pool with three replicas, the correct value is 2. If you have set `min_size` in the pool's `parameters`, change it there. If you have reduced it directly in Ceph during an outage, set it back as soon as the pool's OSDs are running again. A pool with only two replicas has the same risk by default, and the operator does not warn about it.",
     find: (object, facts) => (object.kind === "CephCluster" ? lowInCeph(facts) : lowInSpec(object)),
   },
   OneCodingChunk: {
@@ -26,9 +26,11 @@ export const minSizeRules = {
     level: "warning",
     needs: "object",
     meaning:
-      "An erasure coded pool has only one coding chunk. While a node reboots, the pool takes writes that the loss of one disk destroys.",
-    remedy:
-      "[Move the data, or let the pool pause during a reboot](../operate/hazards.md#a-pool-with-one-coding-chunk).",
+      "An erasure coded pool has only one coding chunk, like the 2+1 pool of the default object store in Rook's chart. While a node reboots, the pool accepts writes that have no redundancy. If one disk fails during that time, those writes are permanently lost.",
+    remedy: [
+      "Ceph cannot change the chunks of an existing pool. Accept the risk, or choose one of these remedies:",
+      "- Create a second pool or object store with three replicas, or with at least two coding chunks. Copy the data, and switch your applications to it. Three replicas need twice the space of 2+1 chunks, and a 2+2 pool needs four nodes.\n- Set the pool's `parameters.min_size` to the number of all its chunks, such as `\"3\"` for 2+1. The pool's spec must also contain `erasureCoded`. The pool then serves no reads or writes while one of its OSDs is down, including during reboots and upgrades.",
+    ].join("\n\n"),
     find: singleCodingChunks,
   },
 } as const satisfies HazardRules;
@@ -63,7 +65,7 @@ function lowInCeph({ space, children = [] }: HazardFacts): HazardFinding[] {
     .filter((name) => !children.some((child) => asksForLow(child, name)))
     .sort();
   if (names.length === 0) return [];
-  const message = `min_size is too low in ${plural(names.length, "pool")} ${sayObjects(names)}, ${harm}; once no OSD is missing, raise it by 1 (docs/operate/hazards.md)`;
+  const message = `min_size is too low in ${plural(names.length, "pool")} ${sayObjects(names)}, ${harm}; once no OSD is missing, raise it by 1 (docs/reference/codes.md#minsizetoolow)`;
   return [{ field: "spec", cause: names.join("+").replaceAll(/[\s,]/g, "_"), message }];
 }
 
@@ -87,7 +89,7 @@ function singleCodingChunks(object: KubeObject, facts: HazardFacts): HazardFindi
       .filter((pool) => lacksSpareChunk(pool, space?.dataChunks.get(pool.erasure_code_profile)))
       .map(({ pool_name }) => pool_name);
   const risk =
-    "so while a node reboots, Ceph takes writes that the loss of one disk destroys; move the data to a pool with three replicas or two coding chunks (docs/operate/hazards.md)";
+    "so while a node reboots, Ceph takes writes that the loss of one disk destroys; move the data to a pool with three replicas or two coding chunks (docs/reference/codes.md#onecodingchunk)";
   return poolsOf(object).flatMap(({ path, pool }) => {
     if (leavesTypeOpen(pool)) {
       const name = inCeph().find((each) => pathOfPool(object, each) === path);

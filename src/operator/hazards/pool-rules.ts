@@ -32,15 +32,15 @@ export const poolRules = {
     ...withPools,
     needs: "field",
     meaning:
-      "`crushOSDsPerFailureDomain` above 1 needs a CRUSH rule of the type MSR, which Linux cannot follow.",
+      "`crushOSDsPerFailureDomain` above 1 needs a CRUSH rule of the type MSR, which the Ceph client in the Linux kernel does not support. If even one pool has such a rule, **the volumes of all pools** can hang. New mounts time out, and a mounted volume hangs as soon as it has to reconnect to an OSD. The volume works again after you delete that pool.",
     remedy:
-      "Remove the field; see [Features that Linux lacks](../operate/hazards.md#features-that-linux-lacks).",
+      "Remove the field, or accept the hazard if the cluster has no kernel clients. Ceph allows MSR rules only if its option `require_min_compat_client` is at least `squid`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise it.**",
     find: multiStepRules,
   },
   PoolSpansHardDisks: {
     ...withPools,
     needs: "cluster",
-    meaning: "A pool has no `deviceClass`, and so spreads its data over flash and hard disks.",
+    meaning: "A pool has no `deviceClass`, and so spreads its data over SSDs and HDDs.",
     remedy: "[Give each pool a class](../disks/layout.md).",
     find: poolsOnMixedDisks,
   },
@@ -99,7 +99,7 @@ function poolsOnMixedDisks(object: KubeObject, { crush, cluster }: HazardFacts):
     .map(({ path }) => `${path}.deviceClass`);
   const [field] = fields;
   if (field === undefined) return [];
-  const message = `${sayObjects(fields)} ${plural(fields.length, "is", "are")} not set, so Ceph spreads the data over flash and hard disks, and most of it goes to the larger ones; set deviceClass and enableCrushUpdates, which moves the data`;
+  const message = `${sayObjects(fields)} ${plural(fields.length, "is", "are")} not set, so Ceph spreads the data over SSDs and HDDs, and most of it goes to the larger ones; set deviceClass and enableCrushUpdates, which moves the data`;
   return [{ field, message }];
 }
 

@@ -20,7 +20,7 @@ import { commandsOf, filledIn, type Placeholders, Reader } from "../support/read
 import { testCluster } from "../support/test-cluster.ts";
 
 const sharePage = "docs/volumes/share.md";
-const groupPage = "docs/volumes/group-snapshots.md";
+const groupPage = "docs/volumes/snapshots.md";
 /** The mgr pauses for a minute or more before it tries again to remove an image from the trash. */
 const slowly = { seconds: 200, everyMs: 3000 };
 let reader: Reader;
@@ -54,7 +54,7 @@ beforeAll(async () => {
   });
   await kubectl(["create", "namespace", "team-b"]);
   // each driver gets group snapshots in one of the two ways; they restart while Ceph starts
-  await followGroup("Before you begin");
+  await followGroup("Requirements of group snapshots");
   await followGroup("Enable group snapshots in the driver, with Helm", undefined, {
     TYPE: "cephfs",
   });

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
@@ -586,12 +586,6 @@ test("no name becomes a command of GitHub Actions", async () => {
   const result = await check({ "::notice::a.yaml": text });
   expect(annotateFiles(result)).not.toContain("##[");
   expect(explainFiles(result, plainScreen)).not.toMatch(/^::|##\[/m);
-});
-
-test("the example of the page on hazards has the result that it shows", async () => {
-  const page = readFileSync("docs/operate/hazards.md", "utf8");
-  const [, shown, text = ""] = /```console\n.*?\n(.*?)```.*?```yaml\n(.*?)```/s.exec(page) ?? [];
-  expect(await printed({ "override.yaml": text }, "jackdaw")).toBe(shown);
 });
 
 describe("an option of Ceph", () => {

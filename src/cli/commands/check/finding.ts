@@ -2,7 +2,7 @@ import type { HazardCode } from "../../../operator/hazards/find-hazards.ts";
 
 export type { Operator } from "../../../operator/hazards/hazard.ts";
 
-/** The codes of warnings about files that are no hazards. docs/install/check-manifests.md lists them. */
+/** The codes of warnings about files that are no hazards. */
 export type FileWarningCode =
   | "UnknownField"
   | "InvalidValue"

@@ -49,7 +49,7 @@ export function movedPrimaryProblems({ ceph, applications }: Observed): Problem[
   const moved = (applications.osdMap ?? ofChecks)?.pg_upmap_primaries ?? [];
   if (moved.length === 0) return [];
   const remedy =
-    "set the balancer's mode to upmap, and remove each entry with the command rm-pg-upmap-primary of ceph osd; see docs/operate/hazards.md";
+    "set the balancer's mode to upmap, and remove each entry with the command rm-pg-upmap-primary of ceph osd; see docs/reference/codes.md#readbalancer";
   return [
     {
       severity: "warning",

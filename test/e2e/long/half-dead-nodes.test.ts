@@ -173,6 +173,30 @@ describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
   }, 900_000);
   afterAll(() => testCluster.down());
 
+  // whether the signal finds the MDS without its handler is a matter of chance
+  test.each([1, 2, 3])(
+    "has a kubelet that is late: the displaced MDS ends at its signal (%i)",
+    async () => {
+      await moveToVictim("mds");
+      await expectWhole();
+      const pod = `pod/${(await podsOf("mds"))[0]?.metadata.name}`;
+      const { mdsEpoch } = await readMaps();
+
+      await testCluster.setPart(3, "kubelet", "break");
+      await onlyOn("node2", async () => {
+        await kubectl(["delete", "-n", namespace, pod, "--wait=false"]);
+        await eventually("two MDSs displace each other", async () =>
+          expect((await readMaps()).mdsEpoch).toBeGreaterThan(mdsEpoch + 10),
+        );
+      }).finally(() => testCluster.setPart(3, "kubelet", "repair"));
+
+      // the kubelet would kill it after 30 s
+      await kubectl(["wait", "-n", namespace, pod, "--for=delete", "--timeout=20s"]);
+      await expectWhole();
+    },
+    300_000,
+  );
+
   test.each([
     ["a stopped containerd", "containerd", "active"],
     ["a frozen kubelet", "kubelet", "active"],

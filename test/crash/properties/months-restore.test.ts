@@ -19,6 +19,10 @@ test.each(
     "a pool was deleted and created again": savedIn(onDisks, "recreatePool", "request"),
     "the OSDs were migrated": savedIn(onClaims, "migrateOsds", "request"),
     "a claim got another volume": savedIn(onClaims, "diskDies", "deed"),
+    "a kubelet has come back": {
+      ...savedIn(onDisks, "nodeHalfFails", "deed", 22),
+      deeds: [{ type: "nodeHalfFails" as const, which: 15, forMs: 2 * minute, thenMs: hour }],
+    },
     "the operator created a claim": savedIn(onClaims, "newDisk", "deed", 1),
   }),
 )(

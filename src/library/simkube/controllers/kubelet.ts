@@ -81,7 +81,8 @@ export function createKubelet(options: KubeletOptions): Kubelet {
       if (life.state.type !== "creating") {
         life.isMounted = true;
         starts.hasRun(pod);
-        return;
+        // a restored store may date from a time when the node was lost
+        return catchUp(lives, pod, life);
       }
       lives.tell(pod, life);
       startLater(pod);

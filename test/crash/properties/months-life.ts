@@ -94,6 +94,8 @@ export class Life {
   /** What happened, for the report of a failure. */
   readonly diary: string[] = [];
   unkindness: Unkindness | undefined;
+  /** When the last unkindness ended, so that the work behind it could continue. */
+  kindAgainAt = 0;
   watchers: readonly Watcher[] = [];
   afterStep: (() => Promise<void>) | undefined;
   readonly site: Site;

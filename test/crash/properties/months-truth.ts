@@ -111,6 +111,7 @@ export function stageOf(life: Life): string {
   return JSON.stringify([
     cluster.metadata.generation,
     life.mgrsStartAt,
+    life.kindAgainAt,
     life.failedAt,
     user.list(Job, namespace).map(({ metadata, status }) => [metadata.uid, status?.succeeded]),
     ceph.quorum,

@@ -43,6 +43,7 @@ function* endure(life: Life, { which, forMs }: Choice, obstacle: Obstacle): Erra
   yield forMs + 15 * minute;
   obstacle.end();
   life.unkindness = undefined;
+  life.kindAgainAt = life.now;
   life.note("Kubernetes is kind again");
 }
 

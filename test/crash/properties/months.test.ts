@@ -95,6 +95,14 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
   "a LimitRange that makes the mons' Pods invalid": {
     deeds: [{ ...deed("limitRangeAppears"), which: 0 }],
   },
+  "a new OSD that starts once a LimitRange is gone": {
+    hardware: { ...hardware, backfillMs: 90 * minute, bootMs: 2 * minute },
+    deeds: [
+      { ...deed("maintenance", 2 * minute, 10 * second), which: 15 },
+      { ...deed("limitRangeAppears", 90 * minute, 10 * second), which: 23 },
+      deed("newDisk", 0, 10 * second),
+    ],
+  },
   "a webhook that denies all Pods": { deeds: [{ ...deed("webhookRefusesPods"), which: 16 }] },
   "two nodes that cannot pull": {
     site: { ...site, nodes: 5 },

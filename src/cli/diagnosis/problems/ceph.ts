@@ -94,7 +94,9 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
       : !raised.some(({ code }) => code === "PG_AVAILABILITY");
   // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
   const isOperatorAtWork = record !== undefined && isChangingMons(seen) && areMostMonsReady(seen);
-  if (ceph.hasMajority && wereServing && (isMonRestarting(seen) || isOperatorAtWork))
+  // a failover causes elections too, but it follows a fault
+  const isFailover = isChangingMons(seen) && raised.some(({ code }) => code.endsWith("_DOWN"));
+  if (ceph.hasMajority && wereServing && !isFailover && (isMonRestarting(seen) || isOperatorAtWork))
     return [
       {
         severity: "progress",

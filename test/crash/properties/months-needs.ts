@@ -240,17 +240,6 @@ function fights({ ceph }: Life): Lasting[] {
 
 const outOfQuorum = (id: string) => `mon.${id} is out of quorum`;
 
-/**
- * The mons that are in quorum although Kubernetes lacks their Pods, as beside a frozen kubelet. The
- * operator dates an outage by the Pod, so this time counts if such a mon then leaves the quorum.
- */
-function monsWithoutPod({ user, ceph }: Life): string[] {
-  return user.list(Deployment, namespace).flatMap(({ metadata, status }) => {
-    const id = metadata.labels?.["mon"] ?? "";
-    return ceph.quorum.includes(id) && (status?.readyReplicas ?? 0) === 0 ? id : [];
-  });
-}
-
 /** The mons that are out of a quorum, by their ids, each with its node. */
 function monsOut(life: Life): (readonly [id: string, node: Node])[] {
   if (!hasQuorum(life.ceph)) return [];
@@ -277,16 +266,12 @@ function absentMons(life: Life, lasted: ReadonlyMap<string, number>): Lasting[] 
   const hasSpare = life.user
     .list(Node)
     .some((node) => isInService(node) && !taken.has(node.metadata.name));
-  const out = monsOut(life);
-  const overdue = out.filter(
-    ([, node]) => hasSpare && !isSound(node) && life.unkindness === undefined,
-  );
-  return [
-    ...[...out.map(([id]) => id), ...monsWithoutPod(life)].map(
-      (id): Lasting => [outOfQuorum(id), Number.POSITIVE_INFINITY],
-    ),
-    ...overdue.map(([id]): Lasting => [`mon.${id} is not replaced, although a node is free`, hour]),
-  ];
+  return monsOut(life).flatMap(([id, node]): Lasting[] => [
+    [outOfQuorum(id), Number.POSITIVE_INFINITY],
+    ...(hasSpare && !isSound(node) && life.unkindness === undefined
+      ? [[`mon.${id} is not replaced, although a node is free`, hour] as const]
+      : []),
+  ]);
 }
 
 /**

@@ -50,7 +50,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a node that is lost",
     reason: "StartingMons",
     message:
-      "Starting mons: 2 of 3 in quorum; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object; mon <mon> will be replaced at <time> unless it comes back",
+      "Starting mons: 2 of 3 in quorum; mon <mon> on <node> waits for <node>, which is not ready (since <time>): Kubelet stopped posting node status; bring the node back up; if it is permanently lost, delete its Node object; mon <mon> will be replaced within <minutes> min unless it comes back",
     plant: (world) => powerOff(world, "node2"),
     values: { mon: "b", node: "node2" },
   },

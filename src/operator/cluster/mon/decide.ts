@@ -108,9 +108,6 @@ export type HoldReason =
 /** A younger quorum may be about to take back a mon that it lost. */
 const settledQuorumMs = 10_000;
 
-/** How long a new Pod gets to start, however long its mon has been away. */
-const podStartMs = 120_000;
-
 /** How long a running mon gets to join if failover has no limit. */
 const usualTimeoutMs = 600_000;
 
@@ -353,12 +350,13 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   // a mon that comes back from maintenance gets as long to join as any other
   const mayStart = mon.node === "takesPods" || mon.isMovable === true;
   const mayStartSince = mayStart ? (mon.mayStartSince ?? 0) : 0;
-  const since = Math.max(mon.out.since, mayStartSince, majorityRunsSince(seen));
+  const outSince = mon.out.mayHaveServedUntil ?? mon.out.since;
+  const since = Math.max(outSince, mayStartSince, majorityRunsSince(seen));
   // after an uncordon, the scheduler needs a moment
   const isInMaintenance = mon.node === "cordoned" || mon.waitsForNode === true;
   const timeoutAt = since + timeoutMs + (isInMaintenance ? timeoutMs + drainDelayMs : 0);
-  // nothing shows that earlier Pods were refused, so the timeout may be over before this one starts
-  const startedAt = mayStart ? (mon.startsSince ?? 0) + Math.min(timeoutMs, podStartMs) : 0;
+  // nothing shows that earlier Pods were refused, so a Pod that has not crashed gets the whole timeout
+  const startedAt = mayStart ? (mon.startsSince ?? 0) + timeoutMs : 0;
   return Math.max(timeoutAt, startedAt, settledAt);
 }
 

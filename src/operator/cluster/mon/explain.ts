@@ -404,10 +404,10 @@ function isRestarting({ world, rollout }: MonFindings, { id, node, out }: MonVie
 
 /**
  * When a mon counts as lost. Only a Pod that is not ready gives a time that is the same in every
- * pass.
+ * pass: Ceph gives the age of its quorum in whole seconds.
  */
 function sayWhen({ out }: MonView, at: number, now: number): string {
-  if (out?.pod === "notReady") return `at ${timeOfDay(at)}`;
+  if (out?.pod === "notReady" && out.mayHaveServedUntil === undefined) return `at ${timeOfDay(at)}`;
   return `within ${Math.ceil((at - now) / 60_000)} min`;
 }
 

@@ -14,7 +14,9 @@ import {
   startWith,
 } from "../../../../test/support/mon-world.ts";
 import { refuseNewPods } from "../../../../test/support/namespace-limits.ts";
+import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { Deployment, Node, Pod, PodDisruptionBudget } from "../../../library/kube/kinds.ts";
+import type { PodPlan } from "../../../library/simkube/controllers/pod-behaviour.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 
@@ -277,6 +279,15 @@ describe("a mon that is lost", () => {
     },
   );
 
+  test("is not replaced while its Deployment is paused", async () => {
+    const world = await startWith(4);
+    await change(world, Deployment, "rook-ceph-mon-b", { spec: { paused: true } });
+    await cutPower(world, "node2");
+    await live(world, 720);
+
+    expect(await monsOf(world)).toMatchObject({ deployments: "abc", quorum: "ac" });
+  });
+
   test("is not replaced while a user works on it; the others are", async () => {
     const world = await startWith(5);
     await change(world, Deployment, "rook-ceph-mon-b", {
@@ -354,20 +365,44 @@ test("a mon whose Pod is refused stays in the monmap, and gets no successor", as
   expect(message).not.toContain("will be replaced");
 });
 
-test("a mon whose Pod was refused for long gets time to start, once it has one", async () => {
+/** A cluster whose mon b gets its first Pod after 15 minutes, which has `plan`. */
+async function afterRefusal(plan: PodPlan): Promise<TestWorld> {
   const world = await startWith(3, { network: { provider: "host" } });
   const accept = world.sim.faults.refusePods(() => "exceeded quota");
   const podsOfB = () => world.kube.list(Pod, { labels: { mon: "b" } });
   const [pod] = await podsOfB();
   await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
   await live(world, 900);
+  world.sim.faults.onStart(({ metadata }) => (metadata.labels?.["mon"] === "b" ? plan : undefined));
   accept();
   // Kubernetes tries again after up to 17 minutes
   while ((await podsOfB()).length === 0) await world.clock.advance(100);
+  return world;
+}
 
-  await live(world, 10);
+describe("a mon whose Pod was refused for long", () => {
+  test("gets ten minutes to start, once it has one", async () => {
+    const world = await afterRefusal({ type: "serve", readyAfterMs: 540_000 });
 
-  expect((await monsOf(world)).members).toBe("abc");
-  await live(world, 30);
-  expect((await monsOf(world)).quorum).toBe("abc");
+    await live(world, 600);
+
+    expect(await monsOf(world)).toMatchObject({ maxMonId: "2", quorum: "abc" });
+  });
+
+  test("is replaced if that Pod has not started after ten minutes", async () => {
+    const warning = { reason: "FailedMount", message: "timed out" };
+    const world = await afterRefusal({ type: "stuck", warning });
+
+    await live(world, 720);
+
+    expect((await monsOf(world)).quorum).toBe("acd");
+  });
+
+  test("is replaced without a further wait if that Pod crashes", async () => {
+    const world = await afterRefusal({ type: "crash", exitCode: 1 });
+
+    await live(world, 120);
+
+    expect((await monsOf(world)).quorum).toBe("acd");
+  });
 });

@@ -31,7 +31,7 @@ import {
   timeOf,
 } from "../../daemons/pod/pods.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
-import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import { hostnameOf, isNodeReady } from "../../daemons/pod/schedulable-nodes.ts";
 import { lacksImage } from "../../daemons/trouble/pod-trouble.ts";
 import { apps } from "../for-steps/names.ts";
 import {
@@ -72,6 +72,15 @@ export interface MonQuorum {
    */
   readonly electedAfterMapMs?: number | undefined;
 }
+
+/** Milliseconds after a change of the monmap within which the mons have elected and rejoined. */
+export const rejoinMs = 15_000;
+
+/** Whether the last change of the monmap caused the last election; false if that is unknown. */
+export const datesFromMapChange = ({
+  electedAfterMapMs,
+}: Pick<MonQuorum, "electedAfterMapMs">): boolean =>
+  electedAfterMapMs !== undefined && Math.abs(electedAfterMapMs) < rejoinMs;
 
 /** The combined facts about a mon from all sources. */
 export interface MonView extends MonLocation {
@@ -172,6 +181,8 @@ export interface MonView extends MonLocation {
 export interface MonOut {
   readonly since: number;
   readonly pod: "none" | "notReady" | "ready";
+  /** A time after `since` until which it may still have been in quorum; see `withLastElection`. */
+  readonly mayHaveServedUntil?: number;
 }
 
 /** The operator never changes such a mon, but the majority depends on it. */
@@ -268,6 +279,10 @@ export function monViews(input: {
       const state = deployment && stateOf(deployment, { now });
       const isInQuorum = quorum?.inQuorum.has(id) === true;
       const overdue = pods.find((pod) => overdueSince(pod, now) !== undefined)?.metadata.name;
+      const out = outOf(pods, deployment, quorum === undefined ? now : now - quorum.ageMs, now);
+      const mayRunUnseen = objects.nodes
+        .filter((n) => n === node || pods.some(({ spec }) => spec?.nodeName === n.metadata.name))
+        .some((n) => !isNodeReady(n));
       return {
         id,
         ...addresses,
@@ -297,9 +312,7 @@ export function monViews(input: {
         keepsOthersOff: [...pods.map((pod) => pod.spec), deployment?.spec?.template.spec].some(
           keepsMonsOff,
         ),
-        ...(isInQuorum
-          ? {}
-          : { out: outOf(pods, deployment, quorum === undefined ? now : now - quorum.ageMs, now) }),
+        ...(isInQuorum ? {} : { out: mayRunUnseen ? withLastElection(out, quorum, now) : out }),
         ...(isInQuorum
           ? tenureOf(pods, quorum, now)
           : obstaclesOf(pods, node, location, objects.pods)),
@@ -503,6 +516,17 @@ function outOf(
   return times.length === 0
     ? { since: now, pod: "none" }
     : { since: Math.max(Math.min(...times), repairedAt), pod: "notReady" };
+}
+
+/**
+ * On a node that is not Ready, a mon can go on serving although its Pod is unready. A mon leaves the
+ * quorum with an election, so only the time since the last one is certain. An election that a change
+ * of the monmap explains does not count: otherwise one failover would delay the next.
+ */
+function withLastElection(out: MonOut, quorum: MonQuorum | undefined, now: number): MonOut {
+  if (quorum === undefined || datesFromMapChange(quorum)) return out;
+  const electedAt = now - quorum.ageMs;
+  return electedAt > out.since ? { ...out, mayHaveServedUntil: electedAt } : out;
 }
 
 /** Whether a mon serves, and has to be replaced only because it is outdated. */

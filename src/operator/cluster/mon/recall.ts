@@ -4,10 +4,7 @@
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { callElection } from "../../ceph/commands/mon.ts";
 import type { Act } from "../for-steps/act.ts";
-import type { MonQuorum, MonView } from "./observe.ts";
-
-/** Milliseconds after a change of the monmap within which the mons have elected and rejoined. */
-const rejoinMs = 15_000;
+import { datesFromMapChange, type MonQuorum, type MonView, rejoinMs } from "./observe.ts";
 
 /**
  * The mons that have a ready Pod, but stay outside the quorum that the last change of the monmap
@@ -15,10 +12,9 @@ const rejoinMs = 15_000;
  */
 export function monsToRecall(
   mons: readonly Pick<MonView, "id" | "isMember" | "isInMap" | "isUnmanaged" | "out">[],
-  { ageMs, electedAfterMapMs }: Pick<MonQuorum, "ageMs" | "electedAfterMapMs">,
+  quorum: Pick<MonQuorum, "ageMs" | "electedAfterMapMs">,
 ): string[] {
-  const datesFromChange = electedAfterMapMs !== undefined && Math.abs(electedAfterMapMs) < rejoinMs;
-  if (!datesFromChange || ageMs < rejoinMs) return [];
+  if (!datesFromMapChange(quorum) || quorum.ageMs < rejoinMs) return [];
   return mons
     .filter((mon) => mon.isMember && mon.isInMap && !mon.isUnmanaged && mon.out?.pod === "ready")
     .map(({ id }) => id);

@@ -1,0 +1,65 @@
+import { describe, expect, test } from "@jest/globals";
+import { setPower } from "../../../../test/support/applications.ts";
+import {
+  allAre,
+  cutPower,
+  live,
+  monsOf,
+  request,
+  restorePower,
+  sayOf,
+  setCount,
+  startWith,
+} from "../../../../test/support/mon-world.ts";
+import type { TestWorld } from "../../../../test/support/test-world.ts";
+import type { Power } from "../../../library/simkube/controllers/nodes.ts";
+import { typedStore } from "../../../library/simkube/index.ts";
+
+describe.each<Power>(["no-kubelet", "no-runtime"])("a mon that serves with %s", (fault) => {
+  /** The node of mon b has had this fault for 20 minutes, and now goes off. */
+  async function switchedOff(): Promise<TestWorld> {
+    const world = await startWith(4);
+    setPower(typedStore(world.sim.store), "node2", fault);
+    await live(world, 1200);
+    expect(await monsOf(world)).toEqual(allAre("abc", "2"));
+    await cutPower(world, "node2");
+    return world;
+  }
+
+  test("stays if a user reboots its node", async () => {
+    const world = await switchedOff();
+    await live(world, 540);
+    await restorePower(world, "node2");
+    await live(world, 60);
+
+    expect(await monsOf(world)).toEqual(allAre("abc", "2"));
+  });
+
+  test("is replaced ten minutes after it has left the quorum, as the status says", async () => {
+    const world = await switchedOff();
+    await live(world, 30);
+    // Ceph gives the age of its quorum in whole seconds
+    const messages = new Set<string | undefined>();
+    for (let pass = 0; pass < 6; pass += 1) {
+      await world.reconcile(request);
+      messages.add(/will be replaced.*comes back/.exec((await sayOf(world)).message)?.[0]);
+      await world.clock.advance(340);
+    }
+    await live(world, 660);
+
+    expect([...messages]).toEqual(["will be replaced within 10 min unless it comes back"]);
+    expect((await monsOf(world)).quorum).toBe("acd");
+  });
+});
+
+test("the failover of one mon does not delay that of another", async () => {
+  const world = await startWith(7);
+  await setCount(world, 5);
+  await world.settle();
+  await cutPower(world, "node2");
+  await cutPower(world, "node3");
+
+  await live(world, 840);
+
+  expect((await monsOf(world)).quorum).toBe("adefg");
+});

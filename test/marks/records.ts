@@ -254,6 +254,14 @@ export const records: readonly RecordMark[] = [
     ifLost: "The certificate remains after it is removed from the spec.",
   },
   {
+    place: "other",
+    keys: ["mon_cluster_log_to_stderr"],
+    on: "Ceph's configuration of a single mon, such as `mon.a`, with the value `false`",
+    is: "ownership",
+    says: "that the operator has silenced the mon while its kubelet reported a fault. Ceph does not record who has set an option, so the operator removes this one, and `log_to_stderr: false` beside it, also if a user has set them. It keeps what `cephConfig` specifies, and what is set for all mons",
+    ifLost: "The mon writes no log to its container's output until a user removes `log_to_stderr`.",
+  },
+  {
     place: "on a disk",
     keys: ["retired ceph osd.*", "ceph.retired"],
     on: "the beginning of a wiped disk, or the tags of its logical volume",

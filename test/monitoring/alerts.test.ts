@@ -101,8 +101,6 @@ describe.each(sets)("the alerts of $name", ({ name, cases }) => {
         alert,
         { summary: expect.stringMatching(/[^.]$/), description: expect.stringMatching(/\w.*\.$/) },
       ]);
-      // docs/reference/alerts.md contains it
-      expect(annotations["description"]).not.toContain("{{");
     }
   });
 

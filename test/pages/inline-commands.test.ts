@@ -11,6 +11,8 @@ const docs = readdirSync(new URL("../../docs", import.meta.url), {
 const pages = [
   "README.md",
   "CHANGELOG.md",
+  "manifests/monitoring/ceph-rules.yaml",
+  "manifests/monitoring/operator-rules.yaml",
   ...docs.filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`),
 ];
 

@@ -5,12 +5,11 @@ import { type AlertRule, alertsOf } from "../../test/monitoring/manifests.ts";
 export function alertsPage(): string {
   return `# Alerts and metrics
 
-This page lists every alert with its remedy, and the [metrics](#metrics) of the operator. [Monitoring](../operate/monitoring.md) says how to install them.
+This page lists the alerts and the [metrics](#metrics) of the operator. [Monitoring](../operate/monitoring.md) says how to install them.
+
+When an alert fires, its annotation \`description\` tells you what to do. [\`jackdaw status\`](../operate/check.md#start-with-jackdaw-status) shows the cause in your cluster.
 
 ## Alerts about Ceph
-
-Begin with [\`jackdaw status\`](../operate/check.md#start-with-jackdaw-status). Run the \`ceph\` commands with
-[\`jackdaw tools\`](../operate/check.md#run-cephs-commands-with-or-without-the-toolbox), or in the toolbox: \`kubectl -n rook-ceph exec deploy/rook-ceph-tools -- ceph health detail\`.
 
 ${alertTable(alertsOf("prometheus-ceph-rules"))}
 ## Alerts about the operator
@@ -20,12 +19,12 @@ ${alertTable(alertsOf("rook-ceph-operator-rules"))}`;
 
 function alertTable(rules: readonly AlertRule[]): string {
   const rows = rules.map(({ alert, expr, labels, annotations, for: after = "0m" }) => {
-    const { summary = "", description = "" } = annotations;
+    const summary = withPlaceholders(annotations["summary"] ?? "");
     const check = checkOfAlert(alert, expr);
-    const remedy = check === undefined ? description : `See [${check}](health-checks.md).`;
-    return `| ${alert} | ${labels["severity"] ?? ""} | ${after} | ${withPlaceholders(summary)} | ${remedy} |\n`;
+    const link = check === undefined ? "" : ` ([${check}](health-checks.md))`;
+    return `| ${alert} | ${labels["severity"] ?? ""} | ${after} | ${summary}${link} |\n`;
   });
-  return `| alert | severity | after | what happens | what to do |\n| --- | --- | --- | --- | --- |\n${rows.join("")}`;
+  return `| alert | severity | after | what happens |\n| --- | --- | --- | --- |\n${rows.join("")}`;
 }
 
 /**

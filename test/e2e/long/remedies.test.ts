@@ -107,7 +107,8 @@ describe("the commands in sentences and tables of the pages, on three nodes", ()
     const commands = [
       "docs/operate/check.md",
       "docs/operate/uninstall.md",
-      "docs/reference/alerts.md",
+      "manifests/monitoring/ceph-rules.yaml",
+      "manifests/monitoring/operator-rules.yaml",
       "docs/reference/codes.md",
     ]
       .flatMap((page) => inlineCommands(page, "kubectl"))

@@ -128,6 +128,27 @@ test.each([
   timeoutMs,
 );
 
+test(
+  "a mon whose Deployment is paused keeps its template until it is resumed, and the others go on",
+  async () => {
+    const world = await healthyWorld();
+    const teams = async () =>
+      (await world.kube.list(Deployment, { labels: { app: "rook-ceph-mon" } })).map(
+        ({ spec }) => spec?.template.metadata?.annotations?.["team"],
+      );
+    await editDaemon(world, "mon-a", { paused: true });
+
+    await editCluster(world, { annotations: { mon: { team: "new" } } });
+    await runFor(world, 180, 30);
+    expect(await teams()).toEqual([undefined, "new", "new"]);
+
+    await editDaemon(world, "mon-a", { paused: null });
+    await runFor(world, 60, 30);
+    expect(await teams()).toEqual(["new", "new", "new"]);
+  },
+  timeoutMs,
+);
+
 const matchExpressions = [{ key: "role", operator: "In", values: ["no-node-has-this"] }];
 const required = { nodeSelectorTerms: [{ matchExpressions }] };
 const nowhere = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };

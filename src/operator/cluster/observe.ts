@@ -93,15 +93,14 @@ export async function observe(
   );
   const answer = connection && (await askCeph(deps, seen, connection, signal));
   const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
-  let restarts: Promise<string | undefined> | undefined;
+  let restarts: ReturnType<Act["restarts"]> | undefined;
   const world = { ...seen, ...answer };
   return {
     world: { ...world, context: { ...world.context, spec: withPresentLowPorts(world) } },
     act: {
       ...act,
       clock: deps.clock,
-      restarts: () =>
-        (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY).then((first) => first?.type)),
+      restarts: () => (restarts ??= act.restartsBefore(Number.POSITIVE_INFINITY)),
       stopping: new Set(),
       release,
       tell: (note) => recordEvent(deps, cluster, note),

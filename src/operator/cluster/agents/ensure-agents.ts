@@ -165,8 +165,7 @@ async function applyAgents(
   const running = places.filter(
     (place) => isRestart(place) && !world.unmanaged.has(place.deployment.metadata.name),
   );
-  const first = running.length === 0 ? undefined : await act.restarts();
-  const changes = (first === undefined ? running : []).map(({ hostname, deployment, found }) => ({
+  const changes = running.map(({ hostname, deployment, found }) => ({
     daemon: hostname,
     wanted: deployment,
     found,
@@ -175,11 +174,16 @@ async function applyAgents(
     world,
     act,
     occasion: "agent",
+    earlier: act.restarts,
     changeKey: () => "the same change",
   });
   const kept = new Map<string, Trouble>();
   for (const [hostname, obstacle] of obstacles)
     if (obstacle.type === "refused") kept.set(hostname, obstacle.trouble);
+  const waits = [...obstacles.values()].some(
+    (each) => each.type === "held" && each.held.why.type === "notItsTurn",
+  );
+  const first = waits ? (await act.restarts())?.type : undefined;
   const refusals = new Map<string, string>();
   const restarted = new Set<string>();
   const apply = async (place: Place): Promise<void> => {
@@ -198,10 +202,7 @@ async function applyAgents(
     else if (running.includes(place) && version !== found?.metadata.resourceVersion)
       restarted.add(hostname);
   };
-  await mapSomeAtOnce(
-    places.filter((place) => first === undefined || !running.includes(place)),
-    apply,
-  );
+  await mapSomeAtOnce(places, apply);
   return { first, refusals, kept, restarted };
 }
 

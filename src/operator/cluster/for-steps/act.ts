@@ -1,5 +1,6 @@
 import type { Clock } from "../../../library/kube/index.ts";
 import type { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import type { Act as CommonAct } from "../../reconciler/pass/pass.ts";
 import type { ClusterEvent } from "./reasons.ts";
 
@@ -10,8 +11,8 @@ import type { ClusterEvent } from "./reasons.ts";
 export interface Act extends CommonAct {
   /** For the time of an answer, which may come long after the `now` of the pass. */
   readonly clock: Pick<Clock, "now">;
-  /** The first of all types of daemons that restarts or has to. One pass asks at most once. */
-  readonly restarts: () => Promise<string | undefined>;
+  /** What has to happen to any type of daemons. One pass asks at most once. */
+  readonly restarts: () => Promise<EarlierRestart | undefined>;
   /** The apps of which this pass has begun to stop a daemon, whatever the API server answered. */
   readonly stopping: Set<string>;
   /**

@@ -30,11 +30,11 @@ import {
 import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
+import { explainWaitForMon, waitOfMons } from "../pods/absent-mon.ts";
 import { mgrType } from "../pods/daemon-types.ts";
 import { ruleFieldOf } from "../pods/rule-field.ts";
 import { mgrRoleLabel, wantedMgrs } from "./build.ts";
 import { explainLostStandbys, type MgrsSeen, sayMgrHold, sayMgrs } from "./explain.ts";
-import { type MgrTurn, mayGoAheadOfMons } from "./go-ahead.ts";
 
 /** Milliseconds in which a mgr takes over and loads its modules, also on a slow node. */
 const failoverMs = 120_000;
@@ -65,9 +65,6 @@ export async function ensureMgrs(
     mayChange: input.monsAreDone,
     versions: world.ceph?.versions,
   });
-  const { mayChange, additions }: MgrTurn = input.monsAreDone
-    ? { mayChange: true }
-    : await mayGoAheadOfMons(world, act, wanted, byPlan.imageFor);
   const rollout = await rollOut<"noStandby">(
     world,
     act,
@@ -79,7 +76,7 @@ export async function ensureMgrs(
       type: mgrType,
       ruleField: ruleFieldOf(context, "mgr"),
       ...byPlan,
-      mayChange,
+      ...(!input.monsAreDone && { earlier: () => waitOfMons(world, act) }),
       serves: (daemon) =>
         available &&
         (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
@@ -100,11 +97,13 @@ export async function ensureMgrs(
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
   const outcome = withRejections(
-    unlessStalled(outcomeOf(world, seen, mayChange), rollout),
+    unlessStalled(outcomeOf(world, seen), rollout),
     "UpdatingMgrs",
     rollout.rejected,
   );
-  if (additions !== undefined) return { outcome, additions };
+  const why = rollout.held?.why;
+  if (why?.type === "notItsTurn" && why.first.cause === "olderFault")
+    return { outcome, additions: [explainWaitForMon("mgrs", why.first.daemon, why.part)] };
   const isOnlyAway =
     outcome.state === "waiting" &&
     outcome.reason === "StartingMgrs" &&
@@ -174,12 +173,12 @@ async function hasStandby(
   return standbys > replaced.filter((name) => name !== active).length;
 }
 
-function outcomeOf(world: World, seen: MgrsSeen, mayChange: boolean): Outcome {
+function outcomeOf(world: World, seen: MgrsSeen): Outcome {
   const { ids, running, rollout } = seen;
   const allServe = running >= ids.length;
   if (allServe && rollout.pending.length === 0 && rollout.held === undefined) return done;
   // the step before reports daemons that wait for their turn
-  if (rollout.held !== undefined && allServe && !mayChange) return notYet;
+  if (rollout.held?.why.type === "notItsTurn" && allServe) return notYet;
   if (rollout.held !== undefined && allServe)
     return heldOutcome(
       { reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold },

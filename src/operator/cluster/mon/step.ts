@@ -15,8 +15,8 @@ import { appOf } from "../../daemons/labels.ts";
 import { requestedMonPort } from "../../daemons/msgr2-only.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
-import { deletedClaimTrouble } from "../../daemons/rollout/deleted-claim.ts";
 import { followPlan } from "../../daemons/rollout/follow-plan.ts";
+import { whyNotRestart } from "../../daemons/rollout/guards.ts";
 import { rollOut } from "../../daemons/rollout/roll-out.ts";
 import { troubleOfWrite } from "../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/trouble/trouble.ts";
@@ -204,17 +204,18 @@ async function bringAbout(
       (isStopped || scaledDown(found)?.by === "operator")
     ) {
       const object = `Deployment ${names.mon(mon.id)}`;
-      const endsPod = isStopped && scaledDown(found) === undefined;
-      const ofClaim = endsPod ? await deletedClaimTrouble(act.live, found) : undefined;
-      if (ofClaim !== undefined) {
-        kept.push({ object, trouble: ofClaim });
-        continue;
-      }
       // the roll-out decides when the mon gets a new image
       const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
         isStopped,
       });
-      const trouble = await troubleOfWrite(() => act.apply(Deployment, wanted), monType.fields);
+      const { fields } = monType;
+      const endsPod = isStopped && scaledDown(found) === undefined;
+      const stops = endsPod ? [{ daemon: `mon.${mon.id}`, wanted, found, fields }] : [];
+      const { decisive } = await whyNotRestart(stops, { world, act, occasion: "stop" });
+      const trouble =
+        decisive?.type === "refused"
+          ? decisive.trouble
+          : await troubleOfWrite(() => act.apply(Deployment, wanted), fields);
       if (trouble !== undefined) kept.push({ object, trouble });
     }
   }

@@ -1,10 +1,11 @@
 import { daemonFinder } from "../../daemons/image/daemon-images.ts";
 import { sayOrderedPart } from "../../daemons/rollout/explain.ts";
+import type { Earlier } from "../../daemons/rollout/hold.ts";
 import { absencesOf } from "../../daemons/rollout/older-fault.ts";
 import type { OrderedPart } from "../../daemons/rollout/ordered-part.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { World } from "../for-steps/world.ts";
-import { monType } from "./daemon-types.ts";
+import { mgrType, monType } from "./daemon-types.ts";
 
 /**
  * A mon that stays away for another reason than a change, such as `mon.c`. Undefined without
@@ -18,6 +19,16 @@ export async function absentMonOf(world: World, { live }: Act): Promise<string |
   });
   const { older, failed } = await absencesOf(live, mons, world);
   return failed.length === 0 ? older[0] : undefined;
+}
+
+/** What the mgrs wait for while the mons are not done. Only an absent mon lets an edit go ahead. */
+export async function waitOfMons(world: World, act: Act): Promise<Earlier> {
+  const daemon = world.ceph === undefined ? undefined : await absentMonOf(world, act);
+  if (daemon === undefined) return { cause: "unfinished" };
+  const first = await act.restartsBefore(mgrType.updateTurn);
+  return first === undefined || first.cause === "olderFault"
+    ? { cause: "olderFault", type: monType.type, daemon }
+    : { cause: "unfinished" };
 }
 
 /** For daemons whose change waits for an absent mon; `part` is why they cannot go ahead. */

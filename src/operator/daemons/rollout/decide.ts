@@ -135,11 +135,6 @@ const rules: readonly Rule[] = [
     because: "it has no Pod that would be stopped",
     holds: (state) => differs(state) && state.isStopped === true,
   },
-  {
-    fate: "leave",
-    because: "it would stop when a user resumes its Deployment, whatever the guards say then",
-    holds: (state) => differs(state) && state.isPaused === true && state.serves,
-  },
   { fate: "ask", because: "it runs and differs", holds: (state) => differs(state) && state.isBack },
   {
     fate: "await",

@@ -6,7 +6,7 @@ import { doNotReconcileLabel } from "../labels.ts";
 import { names } from "../names.ts";
 import { sayEndingPod } from "../pod/stuck-pods.ts";
 import { sayUnfitNodes } from "../trouble/say-misfit.ts";
-import type { Held } from "./hold.ts";
+import type { Earlier, Held } from "./hold.ts";
 import type { OrderedPart } from "./ordered-part.ts";
 import type { Progress } from "./roll-out.ts";
 
@@ -21,7 +21,7 @@ export function sayHold<Own>({ daemon, why }: Held<Own>, sayOwn: (why: Own) => s
 export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => string): string {
   switch (reason.type) {
     case "notItsTurn":
-      return "daemons that update before it have not finished";
+      return sayEarlier(reason.first, reason.part);
     case "overrideUnreadable":
       return `it could not start again, because Ceph cannot read ConfigMap ${names.override}`;
     case "awaits":
@@ -43,6 +43,21 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
     case "own":
       return sayOwn(reason.why);
   }
+}
+
+function sayEarlier(first: Earlier, part: OrderedPart | undefined): string {
+  if (first.cause === "unfinished") return "daemons that update before it have not finished";
+  if (first.cause === "justLeft")
+    return `${first.daemon} has just gone away, and gets 5 minutes to come back`;
+  if (first.cause === "failed")
+    return `${first.daemon} has not come back from a change; fix or revert that change, or scale its Deployment to 0`;
+  if (first.cause === "restart" || part === undefined)
+    return `the ${first.type} daemons restart first; see the CephCluster`;
+  const wait =
+    first.cause === "refused"
+      ? `the new Pod of ${first.daemon} could not start; see the CephCluster`
+      : `their update waits until ${first.daemon} is back`;
+  return `its change includes ${sayOrderedPart(part)}, which the ${first.type} daemons get first; ${wait}`;
 }
 
 const orderedParts: Readonly<Record<OrderedPart, string>> = {

@@ -16,13 +16,13 @@ export function followPlan(
     readonly versions: CephVersions | undefined;
     readonly unmanaged: ReadonlySet<string>;
   },
-): Pick<RolloutOptions<never>, "imageFor" | "goal" | "behind" | "mayChange"> {
+): Pick<RolloutOptions<never>, "imageFor" | "goal" | "behind" | "earlier"> {
   const own = new Map(plan.daemons.map((each) => [`${each.type}.${each.id}`, each]));
   const imageOf = imagesFor(plan, type, seen.mayChange);
   return {
     imageFor: (daemon) => imageOf(own.get(daemon)) ?? seen.image,
     goal: isUpdate(plan) ? plan.target : undefined,
     behind: () => behindOf(plan, type, seen.versions, seen.unmanaged),
-    mayChange: seen.mayChange,
+    earlier: () => Promise.resolve(seen.mayChange ? undefined : { cause: "unfinished" }),
   };
 }

@@ -1,13 +1,15 @@
 // The one list of reasons why a daemon may not restart now. A new guard is one entry in `guards`.
 
-import type { Deployment } from "../../../library/kube/index.ts";
+import { Deployment } from "../../../library/kube/index.ts";
+import { heldBy } from "../daemon-state.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
 import { keyIdOf } from "../key-record.ts";
 import { type FitFields, unfitTrouble } from "../trouble/say-misfit.ts";
 import type { Trouble } from "../trouble/trouble.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
 import { refusedPodTrouble } from "./explain-refusal.ts";
-import { type Held, type HoldReason, justChanged, type StopChoice } from "./hold.ts";
+import { type Earlier, type Held, type HoldReason, justChanged, type StopChoice } from "./hold.ts";
+import { orderedPartOf } from "./ordered-part.ts";
 import { isLasting, type PodChange, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
 import { untriedNodes } from "./untried-nodes.ts";
@@ -17,7 +19,7 @@ import type { RolloutAct, RolloutWorld } from "./world.ts";
 export interface Restart extends PodChange {
   /** The fields of the spec that configure the daemon, for messages. */
   readonly fields: FitFields;
-  readonly blocker: RestartBlocker | undefined;
+  readonly blocker?: RestartBlocker | undefined;
 }
 
 /** What the daemons have to lose by their restart. */
@@ -29,12 +31,12 @@ export type Occasion =
   /** They do not serve, and the change may fix them. */
   | "cure"
   /** They run, but no data depends on them, so they all restart together. */
-  | "agent";
+  | "agent"
+  /** They are scaled to 0, and get no new Pod. */
+  | "stop";
 
 /** What only a roll-out knows. `Own` is why a daemon of its type must not be stopped. */
 export interface Turn<Own> {
-  /** Whether all daemons that update before this type have finished. */
-  readonly mayChange: boolean;
   /** A daemon of the type that is not back yet. */
   readonly awaited: string | undefined;
   readonly isOneAtATime: boolean;
@@ -46,11 +48,13 @@ export interface Turn<Own> {
   readonly excludeEvictions: (daemons: readonly string[]) => Promise<boolean>;
 }
 
-/** The circumstances of some restarts. Without `turn`, only their new Pods are judged. */
+/** The circumstances of some restarts. Without `turn` and `earlier`, no other daemon counts. */
 export interface Asking<Own> {
   readonly world: RolloutWorld;
-  readonly act: Pick<RolloutAct, "kube" | "live">;
+  readonly act: Pick<RolloutAct, "kube" | "live" | "opponentOver">;
   readonly occasion: Occasion;
+  /** What has to happen to the types that update before these daemons; undefined if nothing. */
+  readonly earlier?: (() => Promise<Earlier | undefined>) | undefined;
   readonly turn?: Turn<Own>;
   /** The daemons do not run Ceph's image. */
   readonly hasOwnImage?: boolean | undefined;
@@ -83,21 +87,23 @@ type Guard = <Own>(
 ) => Found<Own> | Promise<Found<Own>>;
 type Found<Own> = readonly (Obstacle<Own> | undefined)[];
 
-const always: readonly Occasion[] = ["running", "idle", "cure", "agent"];
+const withNewPod: readonly Occasion[] = ["running", "idle", "cure", "agent"];
 
 /** Each guard sees the restarts that have passed those before it. So those that cost requests come last. */
 const guards: readonly (readonly [Guard, readonly Occasion[]])[] = [
-  [earlierTypesAreDone, ["running", "idle"]],
+  [isNotPaused, ["running"]],
+  [noClientSetsItBack, withNewPod],
   [othersAreBack, ["running", "idle"]],
+  [earlierTypesAreDone, ["running", "idle", "agent"]],
   [configIsReadable, ["running", "agent"]],
-  [specFitsANode, always],
+  [specFitsANode, withNewPod],
   [nodeTakesThePod, ["running"]],
   [isNextInOrder, ["running"]],
   [nodeHasRunTheImage, ["running"]],
   [kindAgrees, ["running"]],
   [cacheIsCurrent, ["running", "idle"]],
-  [podIsAdmitted, always],
-  [keepsNoDeletedClaim, always],
+  [podIsAdmitted, withNewPod],
+  [keepsNoDeletedClaim, [...withNewPod, "stop"]],
   [noEvictionCameFirst, ["running"]],
 ];
 
@@ -155,15 +161,46 @@ const refused = (trouble: Trouble | undefined): Obstacle<never> | undefined =>
 const allJustChanged = (restarts: readonly Restart[]): Found<never> =>
   restarts.map(({ daemon }) => ({ type: "held", held: justChanged(daemon), isRefused: false }));
 
-function earlierTypesAreDone<Own>(restarts: readonly Restart[], { turn }: Asking<Own>): Found<Own> {
-  if (turn?.mayChange !== false) return [];
-  return restarts.map(({ daemon }) => held(daemon, { type: "notItsTurn" }, false));
+/** The daemon would stop when a user resumes its Deployment, whatever the guards say then. */
+function isNotPaused(restarts: readonly Restart[]): Found<never> {
+  return restarts.map(({ found }) =>
+    found !== undefined && heldBy(found) === "pause" ? { type: "later" } : undefined,
+  );
+}
+
+/** The operator delays a repeated correction, and no budget may close for a write that is not sent. */
+function noClientSetsItBack<Own>(restarts: readonly Restart[], { act }: Asking<Own>): Found<Own> {
+  return restarts.map(({ wanted }) => {
+    const opponent = act.opponentOver?.(Deployment, wanted);
+    if (opponent === undefined) return undefined;
+    return refused({
+      what: `is changed again and again by ${opponent}`,
+      since: undefined,
+      help: `make ${opponent} leave it alone; the operator sets it back within a minute`,
+    });
+  });
 }
 
 function othersAreBack<Own>(restarts: readonly Restart[], { turn }: Asking<Own>): Found<Own> {
   const awaited = turn?.awaited;
   if (awaited === undefined) return [];
   return restarts.map(({ daemon }) => held(daemon, { type: "awaits", daemon: awaited }, false));
+}
+
+/** An update that may wait for weeks holds back only the parts that `orderedPartOf` names. */
+async function earlierTypesAreDone<Own>(
+  restarts: readonly Restart[],
+  { earlier }: Asking<Own>,
+): Promise<Found<Own>> {
+  const first = await earlier?.();
+  if (first === undefined) return [];
+  const mayGoAhead = first.cause === "olderFault" || first.cause === "refused";
+  return restarts.map(({ daemon, wanted, found }) => {
+    if (!mayGoAhead || found === undefined)
+      return held(daemon, { type: "notItsTurn", first }, false);
+    const part = orderedPartOf({ wanted, found });
+    return part && held(daemon, { type: "notItsTurn", first, part }, false);
+  });
 }
 
 /**

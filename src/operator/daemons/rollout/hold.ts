@@ -1,14 +1,34 @@
 import type { BehindReason } from "../image/plan-versions.ts";
 import type { EndingPod } from "../pod/stuck-pods.ts";
 import type { FitFields, UnfitNode } from "../trouble/say-misfit.ts";
+import type { OrderedPart } from "./ordered-part.ts";
+
+/** Why the daemons of a type do not have their turn. `type` is the earlier type, such as `osd`. */
+export type EarlierRestart =
+  /** One of its daemons is restarting, or the operator still has to replace its Pod. */
+  | { readonly cause: "restart"; readonly type: string }
+  /** `daemon` has gone away within 5 minutes, without a change of its Deployment. */
+  | { readonly cause: "justLeft"; readonly type: string; readonly daemon: string }
+  /** Its change waits for the mon or OSD `daemon`, which a change may have taken down. */
+  | { readonly cause: "failed"; readonly type: string; readonly daemon: string }
+  /**
+   * Its change waits for the mon or OSD `daemon`, whose fault is older than that change. This holds
+   * back only the parts of a Pod that `orderedPartOf` names.
+   */
+  | { readonly cause: "olderFault"; readonly type: string; readonly daemon: string }
+  /** A guard refuses the new Pod of `daemon`. This holds back the same parts. */
+  | { readonly cause: "refused"; readonly type: string; readonly daemon: string };
+
+/** What has to happen before a type restarts. `unfinished`: an earlier step of this pass. */
+export type Earlier = EarlierRestart | { readonly cause: "unfinished" };
 
 /**
  * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a
  * daemon of this type must not be stopped.
  */
 export type HoldReason<Own> =
-  /** Daemons that update before its type have not finished. */
-  | { readonly type: "notItsTurn" }
+  /** `part` is what keeps its change from going ahead of an update that waits. */
+  | { readonly type: "notItsTurn"; readonly first: Earlier; readonly part?: OrderedPart }
   /** Ceph refuses the ceph.conf in rook-config-override. */
   | { readonly type: "overrideUnreadable" }
   /** Another daemon is not back yet. */

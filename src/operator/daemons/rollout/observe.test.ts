@@ -221,12 +221,8 @@ describe("a daemon that serves while its Deployment is paused", () => {
     );
   };
 
-  test("keeps its template, and no other daemon waits for it", () => {
-    expect(Object.values(decideRollout(statesWith(true, "template", 1))).flat()).toEqual([]);
-  });
-
-  test("has its turn after the pause", () => {
-    expect(decideRollout(statesWith(false, "template", 1)).candidates).toEqual(["mon.a"]);
+  test("keeps no other daemon waiting", () => {
+    expect(decideRollout(statesWith(true, "template", 1)).awaited).toEqual([]);
   });
 
   test("proves no change, because its Pod may lack it", () => {

@@ -14,7 +14,6 @@ import { troubleOfWrite } from "../trouble/rejection-trouble.ts";
 import type { FitFields } from "../trouble/say-misfit.ts";
 import type { SettingFields } from "../trouble/setting-fields.ts";
 import type { Trouble, Troubled } from "../trouble/trouble.ts";
-import { contestedOf } from "./contested.ts";
 import { decideRollout, type RolloutDecision, type RolloutState } from "./decide.ts";
 import {
   type Asking,
@@ -25,7 +24,7 @@ import {
   type Verdict,
   whyNotRestart,
 } from "./guards.ts";
-import { type Held, justChanged, type StopChoice } from "./hold.ts";
+import { type Earlier, type Held, justChanged, type StopChoice } from "./hold.ts";
 import { withoutUselessImages } from "./incurable.ts";
 import { among, type BuiltDaemon, compared, type DaemonFacts, statesOf } from "./observe.ts";
 import { restartBlockers } from "./restart-blockers.ts";
@@ -93,8 +92,8 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly ruleField?: FitFields["ruleField"];
   /** Whether a daemon that Ceph does not report up holds no unique data: it is changed at once. */
   readonly changesIdle?: boolean;
-  /** Whether all daemons that update before this type have finished. */
-  readonly mayChange: boolean;
+  /** What has to happen to the types that update before this one; undefined if nothing. */
+  readonly earlier: () => Promise<Earlier | undefined>;
   /**
    * Whether the objects on which the roll-out depends are unchanged in the API server since the
    * pass read them. Called before anything is created or changed. If absent, the roll-out lists the
@@ -173,7 +172,6 @@ interface Plan {
   /** The daemons that keep their images, each with the hostname of its node. */
   readonly incurable: ReadonlyMap<string, string>;
   readonly unfit: readonly Troubled[];
-  readonly contested: readonly Troubled[];
 }
 
 async function planTurn<Own>(
@@ -198,21 +196,20 @@ async function planTurn<Own>(
     managed: built,
     states: seen,
   });
-  const contested = contestedOf(act, managed);
   const states = seen.map((state) => ({
     ...state,
-    ...(contested.has(state.daemon) && { isRejected: true }),
     ...(misfits.has(state.daemon) && { isRejected: true }),
     ...(incurable.has(state.daemon) && { isIncurable: true }),
   }));
+  // until its turn, the status is about the earlier steps
+  const isTold = misfits.size > 0 && (await options.earlier())?.cause !== "unfinished";
   return {
     managed,
     states,
     decision: decideRollout(states, options),
     restarts,
     incurable,
-    unfit: options.mayChange ? [...misfits.values()] : [],
-    contested: [...contested.values()],
+    unfit: isTold ? [...misfits.values()] : [],
   };
 }
 
@@ -224,7 +221,7 @@ async function takeTurn<Own>(
   options: RolloutOptions<Own>,
   unmoved: Unmoved,
 ): Promise<Rollout<Own>> {
-  const { managed, states, decision, restarts, incurable, unfit, contested } = plan;
+  const { managed, states, decision, restarts, incurable, unfit } = plan;
   const { rejected } = unmoved;
   const prepared = new Set<string>();
   const prepare = async (daemon: string) => {
@@ -241,7 +238,7 @@ async function takeTurn<Own>(
     const moving = [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
       (daemon) => !rejected.has(daemon),
     );
-    const kept = [...rejected.values(), ...unfit, ...contested];
+    const kept = [...rejected.values(), ...unfit];
     const areOnlyRejectedLeft = kept.length > 0 && held === undefined && moving.length === 0;
     return {
       pending,
@@ -264,7 +261,7 @@ async function takeTurn<Own>(
         const restart = restarts.get(daemon);
         return restart === undefined ? [] : { ...restart, wanted };
       }),
-      { world, act, hasOwnImage: options.type.hasOwnImage, ...asking },
+      { world, act, earlier: options.earlier, hasOwnImage: options.type.hasOwnImage, ...asking },
       unmoved,
     );
 
@@ -299,7 +296,6 @@ async function takeTurn<Own>(
   if (next === undefined) return result(heldByTrial(incurable, decision.awaited));
   const isRelief = decision.relief.length > 0 && options.choose !== undefined;
   const turn: Turn<Own> = {
-    mayChange: options.mayChange,
     awaited: isRelief ? undefined : decision.awaited[0],
     isOneAtATime: options.choose === undefined,
     choose: (daemons) => askKind(daemons, states, options),

@@ -33,8 +33,8 @@ import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { hasEnded, isReady, isRolling, youngest } from "../../daemons/pod/pods.ts";
 import { isOverdue, podInTheWay } from "../../daemons/pod/stuck-pods.ts";
-import { sayHold, sayOrderedPart } from "../../daemons/rollout/explain.ts";
-import { type OrderedPart, orderedPartOf } from "../../daemons/rollout/ordered-part.ts";
+import { sayHold } from "../../daemons/rollout/explain.ts";
+import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import { type Rollout, rollOut } from "../../daemons/rollout/roll-out.ts";
 import { troubleOfWrite } from "../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/trouble/trouble.ts";
@@ -50,7 +50,6 @@ import {
 } from "./child-daemons.ts";
 import { raiseInstances } from "./raise-instances.ts";
 import { releaseStuckPods } from "./release-pods.ts";
-import type { EarlierRestart } from "./restarts-before.ts";
 
 /** What a kind knows of its daemons in one pass. `Hold` is why one of them must not be stopped. */
 export interface DaemonOptions<Hold> {
@@ -89,15 +88,6 @@ export interface DaemonOptions<Hold> {
   readonly spare?: readonly string[];
   readonly budget?: (seen: DaemonsSeen) => DaemonBudget;
 }
-
-/** A wait for an earlier type. `part` is what keeps a change from going ahead of an older fault. */
-interface EarlierHold {
-  readonly first: EarlierRestart;
-  readonly part?: OrderedPart;
-}
-
-/** A hold of the kind, or a wait for an earlier type. */
-type AnyHold<Hold> = { readonly own: Hold } | EarlierHold;
 
 /**
  * Creates and updates the daemons of an object, with their keys and their budget. Done once each
@@ -272,7 +262,7 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
   act: Act,
   { type, deployment }: ChildDaemons<T>,
   input: DaemonOptions<Hold> & Managed & { readonly oldest: BuiltImage },
-): Promise<Rollout<AnyHold<Hold>>> {
+): Promise<Rollout<Hold>> {
   const { seen, managed, oldest, stopping, restartOrder = [] } = input;
   const [others] =
     input.mayMixReleases === false
@@ -296,7 +286,7 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
     return { wanted, found: view.found };
   };
   const changed = new Set<string>();
-  const rollout = await rollOut<AnyHold<Hold>>(
+  const rollout = await rollOut<Hold>(
     { ...seen, now, unmanaged: new Set() },
     act,
     [...views].map(([daemon, { name }]) => ({
@@ -309,7 +299,7 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
       serves: (daemon) => serves(views.get(daemon)),
       isSteady: (daemon) => views.get(daemon)?.inCeph?.transition === undefined,
       changesIdle: true,
-      mayChange: true,
+      earlier: input.isUrgent === true ? () => Promise.resolve(undefined) : input.restartsFirst,
       asSeen: seen.isAsSeen,
       afterChange: (daemon, change) => {
         changed.add(daemon);
@@ -318,13 +308,7 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
       },
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
-        const hold = stopping?.holdOf?.(id);
-        if (hold !== undefined) return { own: hold };
-        const first = input.isUrgent === true ? undefined : await input.restartsFirst();
-        const earlier = first && holdBehind(first, changeOf(daemon));
-        if (earlier !== undefined) return earlier;
-        const refusal = await stopping?.refusalOf?.(id);
-        return refusal === undefined ? undefined : { own: refusal };
+        return stopping?.holdOf?.(id) ?? (await stopping?.refusalOf?.(id));
       },
     },
   );
@@ -332,32 +316,6 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
   for (const change of kept.flatMap((daemon) => changeOf(daemon) ?? []))
     await raiseInstances(act, change, seen.isAsSeen);
   return rollout;
-}
-
-/** Why a change waits for an earlier type; undefined if it goes ahead of that type. */
-function holdBehind(
-  first: EarlierRestart,
-  change: Readonly<Record<"wanted" | "found", Deployment>> | undefined,
-): EarlierHold | undefined {
-  const mayGoAhead = first.cause === "olderFault" || first.cause === "refused";
-  if (!mayGoAhead || change === undefined) return { first };
-  const part = orderedPartOf(change);
-  return part === undefined ? undefined : { first, part };
-}
-
-/** Follows `mds.myfs-a waits:`. */
-function sayEarlier({ first, part }: EarlierHold): string {
-  if (first.cause === "justLeft")
-    return `${first.daemon} has just gone away, and gets 5 minutes to come back`;
-  if (first.cause === "failed")
-    return `${first.daemon} has not come back from a change; fix or revert that change, or scale its Deployment to 0`;
-  if (first.cause === "restart" || part === undefined)
-    return `the ${first.type} daemons restart first; see the CephCluster`;
-  const wait =
-    first.cause === "refused"
-      ? `the new Pod of ${first.daemon} could not start; see the CephCluster`
-      : `their update waits until ${first.daemon} is back`;
-  return `its change includes ${sayOrderedPart(part)}, which the ${first.type} daemons get first; ${wait}`;
 }
 
 /**
@@ -417,7 +375,7 @@ function explainProgress<T extends KubeObject, Hold>(
   }: {
     readonly all: readonly DaemonView[];
     readonly open: readonly DaemonView[];
-    readonly rollout: Rollout<AnyHold<Hold>>;
+    readonly rollout: Rollout<Hold>;
   },
   { stopping, instances }: DaemonOptions<Hold>,
 ): string {
@@ -434,8 +392,7 @@ function explainProgress<T extends KubeObject, Hold>(
   const head = isUpdating(all, rollout)
     ? `Updating ${plural} of ${name}: ${updated} of ${total} updated`
     : `Starting ${plural} of ${name}: ${running} of ${total} running`;
-  const explainHold = (hold: AnyHold<Hold>) =>
-    "own" in hold ? (stopping?.explain(hold.own) ?? "") : sayEarlier(hold);
+  const explainHold = (hold: Hold) => stopping?.explain(hold) ?? "";
   // a Deployment that the API server rejects is not being created
   const away = open.filter(({ found }) => found !== undefined || rejected === undefined);
   return [

@@ -15,28 +15,13 @@ import { type DaemonImage, imageFinder } from "../../daemons/image/daemon-images
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { appliedAt } from "../../daemons/pod/pods.ts";
 import { isLastingRefusal, restartsOf, whyNotRestart } from "../../daemons/rollout/guards.ts";
+import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import { compared } from "../../daemons/rollout/observe.ts";
 import { absencesOf } from "../../daemons/rollout/older-fault.ts";
 import { orderedPartOf } from "../../daemons/rollout/ordered-part.ts";
 import type { RolloutWorld } from "../../daemons/rollout/world.ts";
 import { wouldChange } from "../../daemons/rollout/would-change.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
-
-/** Why the daemons of a type do not have their turn. `type` is the earlier type, such as `osd`. */
-export type EarlierRestart =
-  /** One of its daemons is restarting, or the operator still has to replace its Pod. */
-  | { readonly cause: "restart"; readonly type: string }
-  /** `daemon` has gone away within 5 minutes, without a change of its Deployment. */
-  | { readonly cause: "justLeft"; readonly type: string; readonly daemon: string }
-  /** Its change waits for the mon or OSD `daemon`, which a change may have taken down. */
-  | { readonly cause: "failed"; readonly type: string; readonly daemon: string }
-  /**
-   * Its change waits for the mon or OSD `daemon`, whose fault is older than that change. This holds
-   * back only the parts of a Pod that `orderedPartOf` names.
-   */
-  | { readonly cause: "olderFault"; readonly type: string; readonly daemon: string }
-  /** A guard refuses the new Pod of `daemon`. This holds back the same parts. */
-  | { readonly cause: "refused"; readonly type: string; readonly daemon: string };
 
 /** A daemon of an earlier type. */
 interface EarlierDaemon {
@@ -55,7 +40,8 @@ type Absent = Pick<EarlierDaemon, "type" | "daemon">;
 /**
  * What has to happen to the types before `turn`; undefined if nothing. Daemons of any earlier type
  * count while they restart. Only those of the CephCluster also count while they lack a change,
- * because its spec and a new operator change all types at once.
+ * because its spec and a new operator change all types at once. Its status cannot tell that: a new
+ * operator changes no generation, and the reason names only the first unfinished step.
  */
 export async function restartsBefore(
   turn: number,

@@ -11,8 +11,9 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import type { CephStatus, CephVersions } from "../../ceph/commands/cluster.ts";
 import { named } from "../../daemons/lookups.ts";
 import { applier } from "../../daemons/names.ts";
+import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import { explainUndoneEdit, undoneEdit } from "../../daemons/rollout/undone-edit.ts";
-import { type EarlierRestart, restartsBefore } from "../child-daemons/restarts-before.ts";
+import { restartsBefore } from "../child-daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindEvent } from "./pass-result.ts";
 

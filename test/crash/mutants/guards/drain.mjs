@@ -99,7 +99,7 @@ export const mutants = [
     name: "mon-makes-room-with-deleted-claim",
     what: "the operator stops a mon whose Pod alone keeps its deleted claim",
     file: "src/operator/cluster/mon/step.ts",
-    find: "ofClaim !== undefined",
+    find: 'decisive?.type === "refused"',
     put: "false",
     test: "src/operator/cluster/mon/deleted-claim.test.ts",
   },

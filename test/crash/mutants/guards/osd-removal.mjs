@@ -117,7 +117,12 @@ export const mutants = [
     ],
   ),
   ...inFile("src/operator/daemons/rollout/guards.ts", `${cluster}/osd/claims/claims.test.ts`, [
-    ["restart-ends-a-deleted-claim", "keeps a deleted claim", "[keepsNoDeletedClaim, always],", ""],
+    [
+      "restart-ends-a-deleted-claim",
+      "keeps a deleted claim",
+      '[keepsNoDeletedClaim, [...withNewPod, "stop"]],',
+      "",
+    ],
   ]),
   ...inFile(`${cluster}/osd/rollout/require-release.ts`, `${cluster}/version/upgrade.test.ts`, [
     [

@@ -41,11 +41,29 @@ export const mutants = [
       "false",
     ],
   ]),
-  ...inFile("src/operator/reconciler/child-daemons/ensure-daemons.ts", degraded, [
-    ["network-goes-ahead-of-the-mons", "RGWs keep", "orderedPartOf(change)", "undefined"],
+  ...inFile(`${engine}/guards.ts`, degraded, [
+    [
+      "network-goes-ahead-of-the-mons",
+      "RGWs keep",
+      "return part && held(",
+      "return undefined && held(",
+    ],
   ]),
-  ...inFile("src/operator/cluster/mgr/go-ahead.ts", degraded, [
-    ["mgr-network-goes-ahead-of-the-mons", "mgrs keep", "if (part !== undefined)", "if (false)"],
+  ...inFile(`${engine}/guards.ts`, "test/degraded/turns.test.ts", [
+    [
+      "paused-daemon-gets-its-change",
+      "is paused",
+      '[isNotPaused, ["running"]]',
+      "[isNotPaused, []]",
+    ],
+  ]),
+  ...inFile("src/operator/cluster/pods/absent-mon.ts", "test/degraded/turns.test.ts", [
+    [
+      "mgrs-go-ahead-of-a-crashed-mon",
+      "five further edits reach no other type",
+      'if (daemon === undefined) return { cause: "unfinished" };',
+      'if (daemon === undefined) return { cause: "olderFault", type: "mon", daemon: "mon.a" };',
+    ],
   ]),
   ...inFile(
     "src/operator/reconciler/child-daemons/raise-instances.ts",

@@ -82,6 +82,15 @@ export function reconcileDeployment(
       Number(a.metadata.annotations?.[revisionAnnotation]) -
       Number(b.metadata.annotations?.[revisionAnnotation]),
   );
+  // a paused Deployment rolls nothing out, but still scales its only or its latest ReplicaSet
+  if (spec?.paused === true) {
+    const all = current === undefined ? byRevision : [...byRevision, current];
+    const [only = all.at(-1), another] = all.filter((set) => set.spec.replicas > 0);
+    if (only !== undefined && another === undefined) scale(only, wanted);
+    const status = statusOf(deployment, wanted, { current, old }, now);
+    store.setStatus(DeploymentKind, deployment, status);
+    return false;
+  }
   const { newReplicas, oldReplicas } = recreates
     ? { newReplicas: oldRunning > 0 ? 0 : wanted, oldReplicas: [] }
     : rollingStep(deployment, current, byRevision);
@@ -119,12 +128,14 @@ export function reconcileDeployment(
     }));
   scale(newest, newReplicas, spec ?? {});
   for (const [index, set] of byRevision.entries()) scale(set, oldReplicas[index] ?? 0);
-  const spent = byRevision.filter(
-    (set) => set.spec.replicas === 0 && (set.status?.replicas ?? 0) === 0,
-  );
+  const status = statusOf(deployment, wanted, { current: newest, old }, now);
+  // Kubernetes deletes old ReplicaSets only once a roll-out is complete
+  const { replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status;
+  const isComplete = [replicas, updatedReplicas, availableReplicas].every((n) => n === wanted);
+  const spent = isComplete ? byRevision.filter((set) => set.spec.replicas === 0) : [];
   for (const set of spent.slice(0, Math.max(0, spent.length - (spec?.revisionHistoryLimit ?? 10))))
     store.remove(ReplicaSet, set);
-  store.setStatus(DeploymentKind, deployment, statusOf(deployment, wanted, [newest, ...old], now));
+  store.setStatus(DeploymentKind, deployment, status);
   return false;
 }
 
@@ -156,11 +167,8 @@ function statusWithoutSet(
   message: string,
   now: number,
 ): NonNullable<Deployment["status"]> {
-  const {
-    updatedReplicas: _ofOldSet,
-    conditions = [],
-    ...counts
-  } = statusOf(deployment, deployment.spec?.replicas ?? 1, old, now);
+  const wanted = deployment.spec?.replicas ?? 1;
+  const { conditions = [], ...counts } = statusOf(deployment, wanted, { old }, now);
   const reason = "ReplicaSetCreateError";
   const before = deployment.status?.conditions?.find((each) => each.reason === reason);
   const lastTransitionTime = before?.lastTransitionTime ?? timestamp(now);
@@ -247,19 +255,20 @@ function setOf(
   };
 }
 
-/** Computes a Deployment's status from its ReplicaSets, which start with the newest one. */
+/** Computes a Deployment's status from its ReplicaSets. `current` has its present template. */
 function statusOf(
   deployment: Deployment,
   wanted: number,
-  sets: readonly ReplicaSet[],
+  { current, old }: { current?: ReplicaSet | undefined; old: readonly ReplicaSet[] },
   now: number,
 ): NonNullable<Deployment["status"]> {
+  const sets = current === undefined ? old : [current, ...old];
   const sum = (count: (set: ReplicaSet) => number | undefined) =>
     sets.reduce((total, set) => total + (count(set) ?? 0), 0);
   const available = sum((set) => set.status?.availableReplicas);
   const ready = sum((set) => set.status?.readyReplicas);
   const replicas = sum((set) => set.status?.replicas);
-  const updated = sets[0]?.status?.replicas ?? 0;
+  const updated = current?.status?.replicas ?? 0;
   // a Pod that a roll-out starts beyond the wanted number counts as unavailable too
   const requested = Math.max(
     wanted,

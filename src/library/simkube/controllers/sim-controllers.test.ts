@@ -15,7 +15,7 @@ import { terminationMessage } from "./containers.ts";
 import { newNode, powerAnnotation, runningNodeStatus } from "./nodes.ts";
 import type { ContainerEnd, PodPlan } from "./pod-behaviour.ts";
 import { createSimControllers, type SimControllers } from "./sim-controllers.ts";
-import { type TypedStore, typedStore } from "./sim-kinds.ts";
+import { ReplicaSet, type TypedStore, typedStore } from "./sim-kinds.ts";
 
 let store: KubeStore;
 let world: TypedStore;
@@ -122,6 +122,44 @@ describe("the simulated controllers", () => {
     expect(pods().map((pod) => [pod.spec?.hostNetwork, pod.status?.phase])).toEqual([
       [true, "Running"],
     ]);
+  });
+
+  const withSpec = (each: Deployment, more: object): Deployment => ({
+    ...each,
+    ...(each.spec && { spec: { ...each.spec, ...more } }),
+  });
+
+  test("a paused Deployment keeps the Pods of its former template, and still scales them", async () => {
+    const made = world.create(DeploymentKind, deployment());
+    await clock.advance(5000);
+    const changeTo = async (more: object) => {
+      world.change(DeploymentKind, made, () => withSpec(deployment({ hostPID: true }), more));
+      await clock.advance(5000);
+      return pods().map((pod) => pod.spec?.hostPID === true);
+    };
+
+    expect(await changeTo({ paused: true })).toEqual([false]);
+    expect(world.list(DeploymentKind)[0]?.status?.updatedReplicas).toBeUndefined();
+    expect(await changeTo({ paused: true, replicas: 2 })).toEqual([false, false]);
+    expect(await changeTo({})).toEqual([true]);
+  });
+
+  test("a Deployment keeps all its ReplicaSets until a roll-out is complete", async () => {
+    const made = world.create(DeploymentKind, deployment());
+    const changeTo = async (hostname: string) => {
+      const next = withSpec(deployment({ hostname }), { revisionHistoryLimit: 1 });
+      world.change(DeploymentKind, made, () => next);
+      await clock.advance(5000);
+    };
+    await clock.advance(5000);
+
+    plan = { type: "noImage", message: "pull access denied" };
+    for (const hostname of ["a", "b", "c"]) await changeTo(hostname);
+    expect(world.list(ReplicaSet)).toHaveLength(4);
+
+    plan = { type: "serve", readyAfterMs: 100 };
+    await changeTo("d");
+    expect(world.list(ReplicaSet)).toHaveLength(2);
   });
 
   test("a deleted Pod is replaced; deleting a Deployment deletes its dependents", async () => {

@@ -31,6 +31,7 @@ import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
 import { explainWaitForMon, waitOfMons } from "../pods/absent-mon.ts";
+import { brokenOsds } from "../pods/broken-osds.ts";
 import { mgrType } from "../pods/daemon-types.ts";
 import { ruleFieldOf } from "../pods/rule-field.ts";
 import { mgrRoleLabel, wantedMgrs } from "./build.ts";
@@ -77,6 +78,7 @@ export async function ensureMgrs(
       ruleField: ruleFieldOf(context, "mgr"),
       ...byPlan,
       ...(!input.monsAreDone && { earlier: () => waitOfMons(world, act) }),
+      brokenOsds: () => brokenOsds(world, act),
       serves: (daemon) =>
         available &&
         (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),

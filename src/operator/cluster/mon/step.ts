@@ -30,6 +30,7 @@ import { blocked, done, notYet, waiting } from "../for-steps/outcome.ts";
 import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
+import { brokenOsds } from "../pods/broken-osds.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
@@ -239,6 +240,7 @@ async function bringAbout(
         mayChange,
         versions: world.ceph?.versions,
       }),
+      brokenOsds: () => brokenOsds(world, act),
       serves: (daemon) => inQuorum.has(daemon.slice("mon.".length)),
       isStuck: (daemon) => hasOtherPorts(world, placed, daemon.slice("mon.".length)),
       mayStop: async (daemon) =>

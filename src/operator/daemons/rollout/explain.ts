@@ -22,6 +22,8 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
   switch (reason.type) {
     case "notItsTurn":
       return sayEarlier(reason.first, reason.part);
+    case "brokenOsd":
+      return sayBroken(reason.daemon);
     case "overrideUnreadable":
       return `it could not start again, because Ceph cannot read ConfigMap ${names.override}`;
     case "awaits":
@@ -45,12 +47,14 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
   }
 }
 
+const sayBroken = (daemon: string): string =>
+  `${daemon} has not come back from a change; fix or revert that change, or scale its Deployment to 0`;
+
 function sayEarlier(first: Earlier, part: OrderedPart | undefined): string {
   if (first.cause === "unfinished") return "daemons that update before it have not finished";
   if (first.cause === "justLeft")
     return `${first.daemon} has just gone away, and gets 5 minutes to come back`;
-  if (first.cause === "failed")
-    return `${first.daemon} has not come back from a change; fix or revert that change, or scale its Deployment to 0`;
+  if (first.cause === "failed") return sayBroken(first.daemon);
   if (first.cause === "restart" || part === undefined)
     return `the ${first.type} daemons restart first; see the CephCluster`;
   const wait =

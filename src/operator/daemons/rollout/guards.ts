@@ -8,7 +8,14 @@ import { type FitFields, unfitTrouble } from "../trouble/say-misfit.ts";
 import type { Trouble } from "../trouble/trouble.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
 import { refusedPodTrouble } from "./explain-refusal.ts";
-import { type Earlier, type Held, type HoldReason, justChanged, type StopChoice } from "./hold.ts";
+import {
+  type BrokenOsd,
+  type Earlier,
+  type Held,
+  type HoldReason,
+  justChanged,
+  type StopChoice,
+} from "./hold.ts";
 import { orderedPartOf } from "./ordered-part.ts";
 import { isLasting, type PodChange, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
@@ -39,6 +46,8 @@ export type Occasion =
 export interface Turn<Own> {
   /** A daemon of the type that is not back yet. */
   readonly awaited: string | undefined;
+  /** For the types that restart before the OSDs: the OSDs that get a further edit first. */
+  readonly brokenOsds: (() => Promise<readonly BrokenOsd[]>) | undefined;
   readonly isOneAtATime: boolean;
   /** Asks the kind, which asks Ceph. */
   readonly choose: (daemons: readonly string[]) => Promise<StopChoice<Own>>;
@@ -95,6 +104,7 @@ const guards: readonly (readonly [Guard, readonly Occasion[]])[] = [
   [noClientSetsItBack, withNewPod],
   [othersAreBack, ["running", "idle"]],
   [earlierTypesAreDone, ["running", "idle", "agent"]],
+  [noOsdIsBroken, ["running"]],
   [configIsReadable, ["running", "agent"]],
   [specFitsANode, withNewPod],
   [nodeTakesThePod, ["running"]],
@@ -201,6 +211,21 @@ async function earlierTypesAreDone<Own>(
     const part = orderedPartOf({ wanted, found });
     return part && held(daemon, { type: "notItsTurn", first, part }, false);
   });
+}
+
+/** The OSDs get a new image, keys or network only after these daemons, so those parts go on. */
+async function noOsdIsBroken<Own>(
+  restarts: readonly Restart[],
+  { turn }: Asking<Own>,
+): Promise<Found<Own>> {
+  const [osd] = (await turn?.brokenOsds?.()) ?? [];
+  if (osd === undefined) return [];
+  const why = { type: osd.isStarting ? "awaits" : "brokenOsd", daemon: osd.daemon } as const;
+  return restarts.map(({ daemon, wanted, found }) =>
+    found !== undefined && orderedPartOf({ wanted, found }) === undefined
+      ? { type: "held", held: { daemon, why, needsUser: !osd.isStarting }, isRefused: false }
+      : undefined,
+  );
 }
 
 /**

@@ -22,6 +22,12 @@ export type EarlierRestart =
 /** What has to happen before a type restarts. `unfinished`: an earlier step of this pass. */
 export type Earlier = EarlierRestart | { readonly cause: "unfinished" };
 
+/** An OSD that a change has taken down. While `isStarting`, it may still come back by itself. */
+export interface BrokenOsd {
+  readonly daemon: string;
+  readonly isStarting: boolean;
+}
+
 /**
  * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a
  * daemon of this type must not be stopped.
@@ -29,6 +35,8 @@ export type Earlier = EarlierRestart | { readonly cause: "unfinished" };
 export type HoldReason<Own> =
   /** `part` is what keeps its change from going ahead of an update that waits. */
   | { readonly type: "notItsTurn"; readonly first: Earlier; readonly part?: OrderedPart }
+  /** A change has taken this OSD down. */
+  | { readonly type: "brokenOsd"; readonly daemon: string }
   /** Ceph refuses the ceph.conf in rook-config-override. */
   | { readonly type: "overrideUnreadable" }
   /** Another daemon is not back yet. */

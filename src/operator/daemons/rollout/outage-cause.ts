@@ -11,7 +11,7 @@ import {
   ReplicaSet,
   type Stored,
 } from "../../../library/kube/index.ts";
-import { heldBy } from "../daemon-state.ts";
+import { heldBy, startsWithinMs } from "../daemon-state.ts";
 import { named, selectedBy, withHostname } from "../lookups.ts";
 import { putToSleep } from "../pod/asleep.ts";
 import { appliedAt, boundTo, presentPods, timeOf } from "../pod/pods.ts";
@@ -57,6 +57,16 @@ export const stopsWithinMs = 120_000;
 
 /** A change may also end a daemon that has come up, for example with too little memory. */
 const crashesWithinMs = 3_600_000;
+
+/** So many lost OSDs stop a change, however many others have survived it. */
+export const mostLost = 2;
+
+/** Whether one of the daemons that serve has got the change of this time, or a later one. */
+export function hasSurvivor(serving: readonly Deployment[], changedAt: number): boolean {
+  return serving.some(
+    (each) => each.metadata.generation !== 1 && (appliedAt(each) ?? 0) > changedAt - startsWithinMs,
+  );
+}
 
 /** Lists the daemon's ReplicaSets, but only if it is held or has changed during the outage. */
 export async function causeOf(

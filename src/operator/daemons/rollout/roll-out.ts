@@ -94,6 +94,7 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly changesIdle?: boolean;
   /** What has to happen to the types that update before this one; undefined if nothing. */
   readonly earlier: () => Promise<Earlier | undefined>;
+  readonly brokenOsds?: Turn<Own>["brokenOsds"];
   /**
    * Whether the objects on which the roll-out depends are unchanged in the API server since the
    * pass read them. Called before anything is created or changed. If absent, the roll-out lists the
@@ -297,6 +298,7 @@ async function takeTurn<Own>(
   const isRelief = decision.relief.length > 0 && options.choose !== undefined;
   const turn: Turn<Own> = {
     awaited: isRelief ? undefined : decision.awaited[0],
+    brokenOsds: options.brokenOsds,
     isOneAtATime: options.choose === undefined,
     choose: (daemons) => askKind(daemons, states, options),
     isAsSeen: () => options.asSeen?.() ?? areAsSeen(world, act, options, managed),

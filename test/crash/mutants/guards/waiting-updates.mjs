@@ -4,6 +4,7 @@ const engine = "src/operator/daemons/rollout";
 const degraded = "test/degraded/degraded.test.ts";
 const store = "src/operator/kinds/ceph-object-store";
 const mons = "src/operator/cluster/mon";
+const broken = "src/operator/cluster/pods/broken-osds";
 const filesystem = "src/operator/kinds/ceph-filesystem";
 
 /** The guards that decide what an update holds back while it waits. */
@@ -64,6 +65,34 @@ export const mutants = [
       'if (daemon === undefined) return { cause: "unfinished" };',
       'if (daemon === undefined) return { cause: "olderFault", type: "mon", daemon: "mon.a" };',
     ],
+  ]),
+  ...inFile(`${engine}/guards.ts`, `${broken}.test.ts`, [
+    [
+      "fix-spreads-to-the-mons",
+      "five further",
+      '[noOsdIsBroken, ["running"]]',
+      "[noOsdIsBroken, []]",
+    ],
+    [
+      "broken-osd-holds-the-network",
+      "new network settings",
+      " && orderedPartOf({ wanted, found }) === undefined",
+      "",
+    ],
+  ]),
+  ...inFile(`${broken}.ts`, `${broken}.test.ts`, [
+    ["dead-disk-holds-the-mons", "soon after a change", "!hasSurvivor(serving, changedAt)", "true"],
+    ["dead-node-holds-the-mons", "node that has died", " || hasLostNode(found, world)", ""],
+    ["quota-holds-its-remedy", "frees the quota", " || creationFailure(found)", ""],
+    [
+      "broken-osd-holds-a-revert",
+      "a revert reaches",
+      'cause.type !== "latestChange" && cause.type !== "earlierChange"',
+      'cause.type === "other"',
+    ],
+  ]),
+  ...inFile("src/operator/cluster/osd/rollout/roll-out.ts", `${broken}.test.ts`, [
+    ["broken-osd-awaits-its-turn", "although it is out", "urgent.has(daemon)", "stuck.has(daemon)"],
   ]),
   ...inFile(
     "src/operator/reconciler/child-daemons/raise-instances.ts",

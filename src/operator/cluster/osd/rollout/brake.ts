@@ -14,15 +14,18 @@ import {
   type RolloutState,
 } from "../../../daemons/rollout/decide.ts";
 import { statesOf } from "../../../daemons/rollout/observe.ts";
-import { causeOf, hasLostNode, type OutageCause } from "../../../daemons/rollout/outage-cause.ts";
+import {
+  causeOf,
+  hasLostNode,
+  hasSurvivor,
+  mostLost,
+  type OutageCause,
+} from "../../../daemons/rollout/outage-cause.ts";
 import type { Act } from "../../for-steps/act.ts";
 import { names } from "../../for-steps/names.ts";
 import type { World } from "../../for-steps/world.ts";
 import { osdType } from "../../pods/daemon-types.ts";
 import type { OsdHold } from "./hold.ts";
-
-/** So many lost OSDs stop a change, however many others have survived it. */
-const mostLost = 2;
 
 /** Maximum number of OSDs that are named. */
 const mostNamed = 3;
@@ -106,11 +109,6 @@ async function lostOsds(
   const serving = states.flatMap(
     ({ daemon, isBack }) => (isBack && deploymentOf(world, daemon)) || [],
   );
-  const hasAnotherSurvived = (changedAt: number) =>
-    serving.some(
-      (each) =>
-        each.metadata.generation !== 1 && (appliedAt(each) ?? 0) > changedAt - startsWithinMs,
-    );
   const onLostNodes = new Set(away.filter(({ found }) => hasLostNode(found, world)));
   const checked = [
     ...away.filter((each) => !onLostNodes.has(each)).slice(0, mostChecked),
@@ -125,7 +123,7 @@ async function lostOsds(
     if (since === undefined) return [];
     const outage = { found, since, lacksChange: !isChanged(state) };
     const cause = await causeOf(act.live, outage, { ...world, serving });
-    const isOnlyWitness = cause.type === "earlierChange" && !hasAnotherSurvived(cause.changedAt);
+    const isOnlyWitness = cause.type === "earlierChange" && !hasSurvivor(serving, cause.changedAt);
     return cause.type === "other" ? [] : [{ state, cause, isOnlyWitness }];
   });
   return judged.flat();

@@ -31,6 +31,7 @@ import { closeBudgetForStop } from "../../for-steps/close-budget.ts";
 import { apps, names } from "../../for-steps/names.ts";
 import type { DaemonInputs } from "../../for-steps/versions.ts";
 import type { World } from "../../for-steps/world.ts";
+import { brokenOsds } from "../../pods/broken-osds.ts";
 import { osdType } from "../../pods/daemon-types.ts";
 import { ruleFieldOf } from "../../pods/rule-field.ts";
 import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
@@ -119,6 +120,12 @@ export async function rollOutOsds(
     );
   });
   const moved = findMoved(world, wanted);
+  // the mons and mgrs wait for these OSDs, so even those that are out must not wait for their turn
+  const broken = mayChange ? [] : await brokenOsds(world, act);
+  const urgent = new Set([
+    ...stuck,
+    ...broken.flatMap((osd) => (osd.isStarting ? [] : osd.daemon)),
+  ]);
   const due = new Set(
     wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`),
   );
@@ -128,7 +135,7 @@ export async function rollOutOsds(
     ...followed,
     serves: (daemon) => up.has(daemon),
     isAwaited: (daemon) => isIn.has(daemon),
-    isStuck: (daemon) => (stuck.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
+    isStuck: (daemon) => (urgent.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
     keepsPod: (daemon) => input.withoutPassphrase.has(daemon),
     isHalted: (daemon) => !lockedOut.has(daemon) && isHalted(world, daemon),
     changeKey: (daemon) => resources.get(daemon) ?? "",

@@ -1,0 +1,176 @@
+import { describe, expect, test } from "@jest/globals";
+import { runFor } from "../../../../test/support/go-back.ts";
+import { cutPower, keyOf, request } from "../../../../test/support/mon-world.ts";
+import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
+import { withoutReplicaSets } from "../../../../test/support/without-replica-sets.ts";
+import { Deployment, Pod, ResourceQuota } from "../../../library/kube/index.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { markOsdsOut } from "../../ceph/commands/osd.ts";
+
+const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] };
+
+const edit = ({ kube }: TestWorld, spec: object) => kube.mergePatch(CephCluster, request, { spec });
+const withTier = (tier: string) => ({ labels: { all: { tier } } });
+
+/** The daemons whose Pod templates contain this text. */
+async function daemonsWith({ kube }: TestWorld, text: string): Promise<string[]> {
+  return (await kube.list(Deployment))
+    .filter(({ spec }) => JSON.stringify(spec?.template).includes(text))
+    .map(({ metadata }) => metadata.name.replace("rook-ceph-", ""))
+    .filter((name) => /^(mon|mgr|osd)/.test(name))
+    .toSorted();
+}
+const monsAndMgrs = ["mgr-a", "mgr-b", "mon-a", "mon-b", "mon-c"];
+
+/** An edit of all daemons has passed the mons and mgrs, and has crashed osd.0. */
+async function brokenByEdit(): Promise<TestWorld> {
+  const world = await createSettledWorld({ nodes: 4, devices });
+  world.sim.faults.onStart(({ metadata: { annotations, labels } }) =>
+    annotations?.["team"] === "bad-team" && labels?.["app"] === "rook-ceph-osd"
+      ? { type: "crash", exitCode: 1 }
+      : undefined,
+  );
+  await edit(world, { annotations: { all: { team: "bad-team" } } });
+  await runFor(world, 420, 20);
+  expect(await daemonsWith(world, "bad-team")).toEqual([...monsAndMgrs, "osd-0"]);
+  return world;
+}
+
+describe("while an edit has crashed an OSD", () => {
+  test("five further edits reach only that OSD, and the status says why", async () => {
+    const world = await brokenByEdit();
+
+    for (const tier of ["tier-1", "tier-2", "tier-3", "tier-4", "tier-5"]) {
+      await edit(world, withTier(tier));
+      await runFor(world, 90, 30);
+      expect(await daemonsWith(world, tier)).toEqual(["osd-0"]);
+    }
+
+    expect(JSON.stringify(await world.condition("Ready"))).toContain(
+      "waits: osd.0 has not come back from a change; fix or revert that change, or scale its Deployment to 0",
+    );
+  });
+
+  test("the mgrs keep their Pods, too", async () => {
+    const world = await brokenByEdit();
+
+    await edit(world, { labels: { mgr: { tier: "tier-1" } } });
+    await runFor(world, 90, 30);
+
+    expect(await daemonsWith(world, "tier-1")).toEqual([]);
+  });
+
+  test("a fix reaches the OSD although it is out, and then all others", async () => {
+    const world = await brokenByEdit();
+    await markOsdsOut(world.ceph.admin(), [0]);
+
+    await edit(world, { annotations: { all: { team: "good-team" } } });
+    await runFor(world, 420, 20);
+
+    expect(await daemonsWith(world, "good-team")).toHaveLength(9);
+  });
+
+  test("a revert reaches the mons and mgrs, also if the OSD remains down", async () => {
+    const world = await brokenByEdit();
+    await killDisk(world, "0");
+
+    await edit(world, { annotations: null });
+    await runFor(world, 300, 20);
+
+    expect(await daemonsWith(world, "bad-team")).toEqual([]);
+  });
+
+  test("the mons get new network settings, which they need before any OSD", async () => {
+    const world = await brokenByEdit();
+
+    await edit(world, { network: { connections: { compression: { enabled: true } } } });
+    await runFor(world, 120, 20);
+
+    expect(await daemonsWith(world, "ms-osd-compress-mode")).toContain("mon-a");
+  });
+
+  test("an edit goes on once that OSD is scaled to 0", async () => {
+    const world = await brokenByEdit();
+    await edit(world, withTier("tier-1"));
+    await runFor(world, 60, 30);
+
+    await world.kube
+      .writesAs("kubectl")
+      .mergePatch(Deployment, keyOf("rook-ceph-osd-0"), { spec: { replicas: 0 } });
+    await runFor(world, 240, 20);
+
+    expect(await daemonsWith(world, "tier-1")).toEqual(expect.arrayContaining(monsAndMgrs));
+  });
+});
+
+async function killDisk(world: TestWorld, id: string): Promise<void> {
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.labels?.["ceph-osd-id"] === id ? { type: "crash", exitCode: 1 } : undefined,
+  );
+  for (const { metadata } of await world.kube.list(Pod, { labels: { "ceph-osd-id": id } }))
+    world.sim.controllers.crash(keyOf(metadata.name), "abort");
+}
+
+describe("the mons and mgrs get an edit", () => {
+  async function expectEditToGoOn(world: TestWorld): Promise<void> {
+    await runFor(world, 420, 60);
+    await edit(world, withTier("tier-1"));
+    await runFor(world, 240, 20);
+    expect(await daemonsWith(world, "tier-1")).toEqual(expect.arrayContaining(monsAndMgrs));
+  }
+
+  test.each([
+    ["this version", () => {}],
+    ["0.5.0", withoutReplicaSets],
+  ])("beside a dead disk, with the Role of %s", async (_, grant) => {
+    const world = await createSettledWorld({ nodes: 4, devices });
+    grant(world);
+    await killDisk(world, "3");
+
+    await expectEditToGoOn(world);
+  });
+
+  test("beside a disk that has died soon after a change which the other OSDs have survived", async () => {
+    const world = await createSettledWorld({ nodes: 4, devices });
+    await edit(world, { annotations: { osd: { team: "good-team" } } });
+    await runFor(world, 240, 20);
+    await killDisk(world, "3");
+
+    await expectEditToGoOn(world);
+  });
+
+  test("beside a node that has died during the change of its OSD", async () => {
+    const world = await createSettledWorld({ nodes: 4, devices: { node4: ["sdb"] } });
+    await edit(world, { annotations: { osd: { team: "good-team" } } });
+    await world.reconcile(request);
+    await cutPower(world, "node4");
+    await runFor(world, 420, 60);
+
+    await edit(world, { labels: { mon: { tier: "tier-1" } } });
+    await runFor(world, 240, 20);
+
+    expect(await daemonsWith(world, "tier-1")).toEqual(["mon-a", "mon-b", "mon-c"]);
+  });
+
+  test("that frees the quota which a changed OSD lacks", async () => {
+    const memory = (gib: number) => ({ requests: { memory: `${gib}Gi` } });
+    const spec = { resources: { mon: memory(7) } };
+    const world = await createSettledWorld({ nodes: 4, devices, spec });
+    await runFor(world, 60, 30);
+    await edit(world, { resources: { osd: memory(4) } });
+    await world.reconcile(request);
+    await world.kube.create(ResourceQuota, {
+      apiVersion: "v1",
+      kind: "ResourceQuota",
+      metadata: keyOf("memory"),
+      spec: { hard: { "requests.memory": "22Gi" } },
+    });
+    await runFor(world, 420, 60);
+    expect(JSON.stringify(await world.condition("Ready"))).toContain("quota");
+
+    await edit(world, { resources: { mon: memory(2) } });
+    await runFor(world, 240, 20);
+
+    expect(await daemonsWith(world, '"2Gi"')).toEqual(["mon-a", "mon-b", "mon-c"]);
+  });
+});

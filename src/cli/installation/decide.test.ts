@@ -134,7 +134,7 @@ describe("the check of an installation", () => {
     const { raw, observe, install } = await kubernetes();
     const text = explainChecks(checkInstallation(await observe()), plainScreen);
     expect(text).toMatch(
-      /^ok +Operator +not installed yet$[^]*3 of 3 nodes have enough free resources[^]*\n0 failed, 1 warning\n$/m,
+      /^ok +Operator +not installed yet$[^]*3 of 3 nodes can run[^]*\n0 failed, 1 warning\n$/m,
     );
     expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
     await install();
@@ -451,7 +451,7 @@ describe("the check of an installation", () => {
     };
     const proposal = "the profile for small nodes would fit: see docs/install/profiles.md";
     const ofChart = [
-      "warning: 0 of 3 nodes have enough free resources for a mon, a mgr, an OSD and an MDS with the defaults of the chart rook-ceph-cluster, which needs 3; " +
+      "warning: 0 of 3 nodes can run a mon, a mgr, an OSD and an MDS with the defaults of the chart rook-ceph-cluster, which needs 3; " +
         "these request 3.75 CPUs and 9.7 GiB; unsuitable nodes: node1 (too little memory), node2 (too little memory) and node3 (too little memory); " +
         proposal,
     ];
@@ -583,9 +583,7 @@ describe("the check of an installation", () => {
       nodeInfo: { kernelVersion: "5.4.0-1" },
     });
     expect(problemsOf(await observe())).toEqual([
-      expect.stringMatching(
-        /^warning: 2 of 3 nodes have enough free resources .* node1 \(too little memory\)/,
-      ),
+      expect.stringMatching(/^warning: 2 of 3 nodes can run .* node1 \(too little memory\)/),
     ]);
     await install();
     addCluster(namespace, { mon: { count: 5 }, network: { connections: { requireMsgr2: true } } });

@@ -20,7 +20,7 @@ function sayMisfit(misfit: Misfit): string {
 
 /** How many nodes can take a cluster of this size. */
 export function explainRoom(size: keyof typeof daemonsOf, { nodes, misfits }: Room): string {
-  return `${nodes - misfits.length} of ${nodes} nodes have enough free resources for ${daemonsOf[size]}`;
+  return `${nodes - misfits.length} of ${nodes} nodes can run ${daemonsOf[size]}`;
 }
 
 /**

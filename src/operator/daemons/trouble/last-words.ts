@@ -44,7 +44,7 @@ export const knownErrors: readonly (readonly [words: RegExp, help: string])[] = 
   ],
   [
     /bluefs enospc|bluefs _allocate (unable|allocation failed)|ENOSPC from bluestore|(_txc_add_transaction|_do_alloc_write) .*(No space left on device|failed to allocate)/,
-    "the OSD's own disk is too full or too fragmented: enlarge the disk; do not wipe it while PGs are missing replicas",
+    "the OSD's own disk is too full or too fragmented: enlarge the disk; do not wipe it while PGs are missing replicas or chunks",
   ],
   [
     /store\.db.*no space left on device/i,

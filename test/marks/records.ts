@@ -149,7 +149,7 @@ export const records: readonly RecordMark[] = [
     keys: ["jackdaw-shutdown"],
     on: "a ConfigMap that `jackdaw shutdown` creates first, and `jackdaw start` deletes last",
     is: "ownership",
-    says: "that the cluster is [shut down](../operate/shutdown.md), which cordons and whether `noout` were set by the command, and which daemons were already missing",
+    says: "that the cluster is [shut down](../operate/shutdown.md), which nodes the command has cordoned, whether it has set `noout`, and which daemons and how many PGs were already unavailable",
     ifLost:
       "The operator takes the planned absence for a failure. The cordons and the flag remain until a user removes them.",
   },

@@ -99,7 +99,7 @@ export async function ensureMgrs(
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
   const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
   const outcome = withRejections(
-    unlessStalled(outcomeOf(world, seen), rollout),
+    unlessStalled(outcomeOf(world, seen, input.monsAreDone), rollout),
     "UpdatingMgrs",
     rollout.rejected,
   );
@@ -175,12 +175,13 @@ async function hasStandby(
   return standbys > replaced.filter((name) => name !== active).length;
 }
 
-function outcomeOf(world: World, seen: MgrsSeen): Outcome {
+function outcomeOf(world: World, seen: MgrsSeen, monsAreDone: boolean): Outcome {
   const { ids, running, rollout } = seen;
   const allServe = running >= ids.length;
   if (allServe && rollout.pending.length === 0 && rollout.held === undefined) return done;
   // the step before reports daemons that wait for their turn
-  if (rollout.held?.why.type === "notItsTurn" && allServe) return notYet;
+  const awaitsTurn = ["notItsTurn", "behind", "awaits"].includes(rollout.held?.why.type ?? "");
+  if (awaitsTurn && allServe && !monsAreDone) return notYet;
   if (rollout.held !== undefined && allServe)
     return heldOutcome(
       { reason: "UpdatingMgrs", kind: "mgrs", sayOwn: sayMgrHold },

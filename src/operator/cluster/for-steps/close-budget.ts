@@ -79,6 +79,7 @@ const arrivesWithinMs = 90_000;
  *
  * 1. A stop without an answer may still arrive. So the budget remains closed in each pass that sends
  *    one, and after it has closed, for as long as a request of an earlier pass may be under way.
+ *    Only the closing leaves a time, so a stop behind a budget that closed long ago is not covered.
  * 2. After a stop, it remains closed until the daemon has its new Pod, which Kubernetes counts.
  */
 export async function mayReopen(

@@ -86,7 +86,6 @@ spec:
               rook_file_system: myfs
       serviceAccountName: rook-ceph-default
       automountServiceAccountToken: false
-      shareProcessNamespace: true
       enableServiceLinks: false
       containers:
         - name: mds

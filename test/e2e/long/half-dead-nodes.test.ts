@@ -173,7 +173,7 @@ describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
   }, 900_000);
   afterAll(() => testCluster.down());
 
-  // whether the signal finds the MDS without its handler is a matter of chance
+  // it is a matter of chance whether the signal comes while the MDS starts itself again
   test.each([1, 2, 3])(
     "has a kubelet that is late: the displaced MDS ends at its signal (%i)",
     async () => {

@@ -21,7 +21,7 @@ sys.modules["rados"] = Mock(Rados=lambda **_: Mock(mon_command=mon_command))
 `;
 
 /** Runs the script of mgr a, with these lines as its daemon. `roles` is the mons' answer, if any. */
-function run(daemon: string, roles?: object) {
+function run(daemon: string, roles?: object, handOver = fakeRados + handOverScript) {
   const standIns = `
 install() { :; }
 ceph-mgr() { ${daemon}; }
@@ -31,7 +31,7 @@ timeout() { shift 2; "$@"; }
   const env = {
     ...process.env,
     MGR_ID: "a",
-    HAND_OVER: fakeRados + handOverScript,
+    HAND_OVER: handOver,
     ROLES: JSON.stringify(roles),
   };
   const { status, stdout } = spawnSync("bash", ["--norc", "-c", standIns + mgrScript], {
@@ -56,6 +56,13 @@ testWithPython.each([
   ["the mons do not answer", undefined],
 ])("a mgr ends without a word if %s", (_, roles) => {
   expect(run(getsSigterm, roles)).toEqual({ status: 0, acts: ["end the mgr"] });
+});
+
+test("the container of the only mgr ends at the signal, and asks no mon", () => {
+  expect(run(getsSigterm, { active_name: "a", num_standby: 1 }, "")).toEqual({
+    status: 0,
+    acts: ["end the mgr"],
+  });
 });
 
 test("the container has the exit code of a mgr that fails", () => {

@@ -2,17 +2,17 @@
 # Environment: MGR_ID, CEPH_ARGS with the mons and the keyring, and HAND_OVER with hand-over.py if the spec has several mgrs.
 set -eu
 denied=$(install -d -o ceph -g ceph "/var/lib/ceph/mgr/ceph-$MGR_ID" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || { echo "$denied" | tee /tmp/termination-log >&2; exit 1; }
-[ -n "${HAND_OVER:-}" ] || exec ceph-mgr "$@"
 
 # A mgr ends without telling the mons, which then wait up to 30 s for the active one. So does an MDS that takes over meanwhile, because
 # that mgr is one of its clients. The mgr ends first, because a running one would come back as a standby.
-hand_over() {
+# One that has been displaced and is starting again may miss the signal, and then ends with the container.
+end_mgr() {
   set +e
   kill $!
-  timeout --kill-after=1 10 python3 -c "$HAND_OVER" "$MGR_ID"
+  [ -z "${HAND_OVER:-}" ] || timeout --kill-after=1 10 python3 -c "$HAND_OVER" "$MGR_ID"
   exit 0
 }
 
-trap hand_over TERM
+trap end_mgr TERM
 ceph-mgr "$@" &
 wait $!

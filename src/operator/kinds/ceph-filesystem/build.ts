@@ -78,9 +78,6 @@ export function mdsDeployment(
       topologySpreadConstraints: preferEmptierNodes(peers, scheduling.topologySpreadConstraints),
       serviceAccountName: serviceAccounts.default,
       automountServiceAccountToken: false,
-      // An MDS that its successor displaces starts itself again, and has no handler for SIGTERM
-      // meanwhile. As process 1 it would ignore the signal, and the two would fight until SIGKILL.
-      shareProcessNamespace: true,
     },
     addressFlag: "--public-addr",
     script: mdsScript,

@@ -16,7 +16,7 @@ import { run } from "../../support/run.ts";
 import { type Episode, expectNothingLost, expectUneventful, observe } from "../chapter.ts";
 import { daemonPods, installJackdaw, ownImage, startNodes, startWitnesses } from "../cluster.ts";
 
-/** The last release. Only its MDSs have other Pods than today's. */
+/** The last release. Only its mgrs and MDSs have other Pods than today's. */
 const release = releases.at(-1)?.commit ?? "no release";
 
 /** Builds the release's image, and gives its tar. The reader gets its manifests in a subfolder. */
@@ -39,11 +39,12 @@ export async function startWithRelease(reader: Reader): Promise<void> {
   await startWitnesses(reader, disks);
 }
 
-const isMds = (pod: string) => pod.startsWith("rook-ceph-mds-");
+const typeOf = (pod: string) => pod.split("-")[2] ?? "";
+const restarted = ["mds", "mds", "mgr", "mgr"];
 
 const othersWithRestarts = (pods: readonly Pod[]) =>
   pods
-    .filter(({ metadata }) => !isMds(metadata.name ?? ""))
+    .filter(({ metadata }) => !restarted.includes(typeOf(metadata.name ?? "")))
     .map(({ metadata, status }) => [metadata.name, status?.containerStatuses?.[0]?.restartCount]);
 
 /** The names of all Pods of daemons that have got a node since then, also of those that are gone. */
@@ -64,7 +65,7 @@ async function whenOperatorHasPassed(): Promise<void> {
   await waitForReady();
 }
 
-/** Runs the commands, and expects that each of the two MDSs restarts once, and no other daemon. */
+/** Runs the commands, and expects that each mgr and each MDS restarts once, and no other daemon. */
 async function changeOperator(reader: Reader, title: string, commands: string): Promise<Episode> {
   const began = Date.now();
   const before = await daemonPods();
@@ -78,7 +79,7 @@ async function changeOperator(reader: Reader, title: string, commands: string): 
   });
 
   expect(othersWithRestarts(await daemonPods())).toEqual(othersWithRestarts(before));
-  expect((await daemonsScheduledSince(began)).map(isMds)).toEqual([true, true]);
+  expect((await daemonsScheduledSince(began)).map(typeOf).toSorted()).toEqual(restarted);
   return episode;
 }
 

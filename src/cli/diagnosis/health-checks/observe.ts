@@ -54,6 +54,8 @@ export interface CheckFacts {
    * ago.
    */
   readonly osdsChangedAt?: number | undefined;
+  /** When each of the first OSDs that are down went down, by its id, as far as the mons know. */
+  readonly downSince?: ReadonlyMap<string, number | undefined> | undefined;
   readonly crush?: CrushMap | undefined;
   readonly fsMap?: FsMap | undefined;
   /** What the scrubs of the first inconsistent PGs have found, by PG. */
@@ -115,11 +117,12 @@ export async function observeChecks(
       lines: [...lastCrashOf(code, crashes), ...lines],
     };
   });
-  const [scrubs, osdsChangedAt] = await Promise.all([
+  const [scrubs, osdsChangedAt, downSince] = await Promise.all([
     observeScrubs(ceph, raised),
     osdMap !== undefined && (lacksOsds || isLaggy || has(/^PG_DEGRADED$/))
       ? lastChangeOf(ceph, osdMap)
       : undefined,
+    osdMap && downTimesOf(ceph, osdMap),
   ]);
   const facts = { raised, osdMap, osdsChangedAt, crush, fsMap, scrubs, use, isBalancerOn: isOn };
   const down = (osdMap?.osds ?? []).flatMap(({ osd, up }) =>
@@ -130,6 +133,7 @@ export async function observeChecks(
   );
   return {
     ...facts,
+    downSince,
     lacksOsdMap: osdMap === undefined,
     ...(await observePlaces(look, ceph, daemons)),
   };
@@ -204,6 +208,14 @@ async function observeScrubs(
 async function lastChangeOf(ceph: Ceph, { osds }: OsdMap): Promise<number | undefined> {
   const epoch = Math.max(0, ...osds.map(({ up_from, down_at }) => Math.max(up_from, down_at)));
   return epoch === 0 ? undefined : orUndefined(osdMapTime(ceph, epoch));
+}
+
+async function downTimesOf(ceph: Ceph, { osds }: OsdMap): Promise<Map<string, number | undefined>> {
+  const down = osds.filter(({ up, down_at }) => up === 0 && down_at > 0).slice(0, mostShown);
+  const times = await Promise.all(
+    down.map(({ down_at }) => orUndefined(osdMapTime(ceph, down_at))),
+  );
+  return new Map(down.map(({ osd }, index) => [String(osd), times[index]]));
 }
 
 async function observePlaces(

@@ -247,6 +247,21 @@ test("an OSD whose Pod is ready becomes a fault if Ceph misses it for minutes, a
   ]);
 });
 
+test("an OSD that Ceph has missed for minutes remains a fault when another OSD restarts", async () => {
+  const { world, look } = await statusScene();
+  await world.clock.advance(600_000);
+  await world.ceph.admin().command({ prefix: "auth rm", entity: "osd.2" });
+  await world.clock.advance(30_000);
+  await look();
+  await world.clock.advance(180_000);
+
+  for (const { metadata } of await world.kube.list(Pod, { labels: { "ceph-osd-id": "0" } }))
+    await world.kube.delete(Pod, metadata);
+  await world.clock.advance(10_000);
+
+  expect((await look()).problems).toMatchObject([{ severity: "fault", code: "DaemonNotInCeph" }]);
+});
+
 test("a rank in replay is progress at first, and then an outage of its claims", async () => {
   const { world, look, after } = await statusScene();
   const { mdss = [], filesystems } = world.ceph.state()?.fsMap ?? {};

@@ -306,7 +306,10 @@ export function lostInCeph(
     ...downButRunning(around),
   ];
   const since = Math.max(...lost.map((each) => each.since));
-  const verdicts = daemons.map((daemon) => judgeAbsence(seen, around, daemon, since));
+  // what other daemons do gives an OSD no new time
+  const sinceOf = ({ type, id }: Mentioned) =>
+    (type === "osd" ? around.downSince?.get(id) : undefined) ?? since;
+  const verdicts = daemons.map((daemon) => judgeAbsence(seen, around, daemon, sinceOf(daemon)));
   const ruledOut = verdicts.find((each) => "ruledOut" in each)?.ruledOut;
   // without the maps, only the counts show that a daemon is missing
   const lasts = daemons.length === 0 ? seen.now - since >= lostMs : ruledOut !== undefined;

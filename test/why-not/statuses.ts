@@ -88,7 +88,7 @@ const ofCause: Readonly<Record<string, Expected>> = {
   "a failing probe": wait,
   "a daemon's Pod that is refused": ["fault", "create the service account"],
   "a standby mgr that is crash-looping": logs,
-  "a missing disk of an OSD": ["fault", "osd.rook.io/remove=yes-really-remove-osd-1"],
+  "a missing disk of an OSD": ["fault", "osd.rook.io/replace=yes-really-replace-osd-1"],
   "an OSD that cannot read its label": ["fault", "keep the disk as it is"],
   "a purged OSD whose Pod restarts": ["fault", "delete deployment rook-ceph-osd-1"],
   "an OSD that runs out of memory": ["fault", "lower osd_memory_target"],

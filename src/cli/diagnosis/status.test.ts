@@ -172,7 +172,7 @@ const cases: readonly Case[] = [
     exitCode: 2,
     claims: [],
     commands: [
-      "kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 osd.rook.io/remove=yes-really-remove-osd-1",
+      "kubectl -n rook-ceph annotate deployment rook-ceph-osd-1 osd.rook.io/replace=yes-really-replace-osd-1",
     ],
     cure: (world) => annotate(world, "node2", { [disksAnnotation]: "sdb" }),
   },

@@ -132,7 +132,7 @@ describe("a dead disk", () => {
 
     expect(await after(world, 1)).toEqual(allReady);
     expect((await world.cluster()).status?.message).toMatch(
-      /^Cluster created successfully; warning: it serves without osd\.3; osd\.3 on node3 is crash-looping .*yes-really-remove-osd-3$/,
+      /^Cluster created successfully; warning: it serves without osd\.3; osd\.3 on node3 is crash-looping .*yes-really-replace-osd-3$/,
     );
     expect(await look(world)).toMatchObject({
       state: "fault",

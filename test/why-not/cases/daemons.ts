@@ -171,7 +171,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a missing disk of an OSD",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if it is lost, remove the OSD: kubectl -n rook-ceph annotate deployment rook-ceph-osd-<id> osd.rook.io/remove=yes-really-remove-osd-<id>",
+      "Starting OSDs: 2 of 3 up; <osd> on <node> is crash-looping (since <time>): exit code 1: no device on node <node> contains OSD <id> (uuid <uuid>); it was <device>; reattach the disk; if it is lost, replace the OSD: kubectl -n rook-ceph annotate deployment rook-ceph-osd-<id> osd.rook.io/replace=yes-really-replace-osd-<id>",
     plant: (world) => setDisks(world, "node2", ""),
     values: { osd: "osd.1", node: "node2" },
   },

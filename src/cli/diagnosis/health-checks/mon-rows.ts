@@ -224,20 +224,26 @@ export const monRows: readonly Row[] = [
     follows: ["osd"],
   },
   {
-    codes: [
-      "AUTH_INSECURE_SERVICE_KEY_TYPE",
-      "AUTH_INSECURE_SERVICE_TICKETS",
-      "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE",
-    ],
+    codes: ["AUTH_INSECURE_SERVICE_KEY_TYPE", "AUTH_INSECURE_SERVICE_TICKETS"],
     severity: "warning",
-    meaning:
-      "daemons or tickets have keys of the insecure type aes; the cluster works, and tickets follow within 3 hours of a rotation",
+    meaning: "daemons or tickets have keys of the insecure type aes; the cluster works",
     remedy: (named) => [
       advise(
         `rotate the keys with \`security.cephx.daemon\` of the CephCluster; see ${keysPage(named)}`,
       ),
     ],
     explains: ["keys"],
+  },
+  {
+    codes: ["AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE"],
+    severity: "warning",
+    meaning: "the keys that protect Ceph's tickets have the insecure type aes; the cluster works",
+    remedy: (named) => [
+      advise(
+        `wait; Ceph replaces these keys within 3 hours after the daemons have got new keys; see ${keysPage(named)}`,
+      ),
+    ],
+    follows: ["keys"],
   },
   {
     codes: [

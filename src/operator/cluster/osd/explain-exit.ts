@@ -194,13 +194,7 @@ function sayAnswer(answer: Answer, namespace: string): ExitWords {
       const was = answer.device === "" ? "" : `; it was ${visible(answer.device)}`;
       return {
         what: `no device on node ${answer.node} contains OSD ${answer.osd} (uuid ${answer.uuid})${was}`,
-        help: [
-          orGiveUp(
-            "reattach the disk",
-            "if it is lost, remove the OSD",
-            requestCommand("remove", answer.osd, namespace),
-          ),
-        ],
+        help: replaceIt("reattach the disk", answer.osd, namespace),
       };
     }
     case "labelUnreadable":

@@ -125,6 +125,15 @@ describe("a health check in the status", () => {
     );
   });
 
+  test("advises no second rotation while only the keys of tickets are old", async () => {
+    const status = await statusWith([
+      "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE",
+      "4 rotating auth service keys using insecure key types",
+    ]);
+
+    expect(renderStatus(status, plainScreen)).toMatch(/^Remedy +wait; Ceph replaces these keys/m);
+  });
+
   test("shows the first lines of its detail, and where its daemons run", async () => {
     const lines = [2, 3, 4, 5, 0].map(
       (id) => ` osd.${id} observed slow operation indications in BlueStore`,

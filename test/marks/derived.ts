@@ -83,7 +83,7 @@ export const derived: readonly Mark[] = [
     ],
     on: "OSDs",
     is: "derived",
-    says: "their form, and their place in the CRUSH map",
+    says: "their device class, whether they are encrypted, and their place in the CRUSH map",
   },
   {
     place: "label",
@@ -111,7 +111,7 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/host-network"],
     on: "the Pods of RGWs",
     is: "derived",
-    says: "that they use a port of their node, so no two may share one",
+    says: "that they use a port of their node, so two of them cannot run on the same node",
   },
   {
     place: "label",
@@ -125,7 +125,7 @@ export const derived: readonly Mark[] = [
     keys: ["team"],
     on: "ServiceMonitors",
     is: "derived",
-    says: "`rook`, by which Prometheus may select them",
+    says: "the value `rook`, which Prometheus can use to select them",
   },
   {
     place: "annotation",
@@ -139,7 +139,7 @@ export const derived: readonly Mark[] = [
     keys: ["k8s.v1.cni.cncf.io/networks"],
     on: "Pods",
     is: "derived",
-    says: "their networks of Multus",
+    says: "their Multus networks",
   },
   {
     place: "annotation",
@@ -160,21 +160,21 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/csi-config-version"],
     on: "the Pods of the CSI drivers",
     is: "derived",
-    says: "the version of their ConfigMap `ceph-csi-config`; its change makes the kubelet update that file immediately",
+    says: "the version of their ConfigMap `ceph-csi-config`; a change of the annotation makes the kubelet update that file immediately",
   },
   {
     place: "annotation",
     keys: ["kubectl.kubernetes.io/restartedAt"],
     on: "the Pods of a mgr or an MDS that has also run on a node that was not Ready",
     is: "derived",
-    says: "the creation time of the key that locked the previous Pod out; its change restarts the daemon",
+    says: "the creation time of the key that locked the previous Pod out; a change of the annotation restarts the daemon",
   },
   {
     place: "annotation",
     keys: ["ceph.rook.io/released-pods"],
     on: "the Deployment of a daemon that waited for a Pod on a node that is not Ready",
     is: "derived",
-    says: "the Pods that the operator has released; its change makes Kubernetes start the new Pod immediately",
+    says: "the Pods that the operator has released; a change of the annotation makes Kubernetes start the new Pod immediately",
   },
   {
     place: "annotation",
@@ -185,7 +185,7 @@ export const derived: readonly Mark[] = [
     ],
     on: "the Secrets of the CSI drivers",
     is: "derived",
-    says: "which of them the drivers use",
+    says: "which of these Secrets the drivers use",
   },
   {
     place: "annotation",
@@ -199,14 +199,14 @@ export const derived: readonly Mark[] = [
     keys: ["osd.rook.io/replaces-version"],
     on: "the Secret with an OSD's passphrase",
     is: "derived",
-    says: "the Secret's previous version, which makes each write a change",
+    says: "the Secret's previous version, so that each write changes the Secret",
   },
   {
     place: "annotation",
     keys: ["meta.helm.sh/release-name", "meta.helm.sh/release-namespace"],
     on: "the ConfigMap `rook-config-override`",
     is: "derived",
-    says: "the Helm release that installed the CephCluster, whose chart may contain this ConfigMap later",
+    says: "the Helm release that installed the CephCluster, so that the release can take over this ConfigMap later",
   },
   {
     place: "finalizer",
@@ -237,7 +237,7 @@ export const derived: readonly Mark[] = [
     keys: ["rook-config-override/config"],
     on: "the cluster's namespace",
     is: "derived",
-    says: "a user's text for `ceph.conf`; the operator creates it empty, and cannot restore that text",
+    says: "your text for `ceph.conf`. The operator creates an empty ConfigMap, and cannot restore your text",
   },
   {
     place: "ConfigMap",
@@ -300,6 +300,6 @@ export const derived: readonly Mark[] = [
     keys: ["obc-*"],
     on: "the policy of a shared bucket, as the `Sid` of statements",
     is: "derived",
-    says: "what each guest may and may not do",
+    says: "what each bucket claim that shares the bucket is allowed to do, and what it is denied",
   },
 ];

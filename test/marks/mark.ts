@@ -12,13 +12,14 @@ export type Place =
 
 /** What a mark can be to the operator. */
 export const natures = {
-  derived: "Such a mark follows from the spec, from Kubernetes or from Ceph.",
-  identity: "Such a record says what an object is, where nothing else can tell that later.",
+  derived: "The operator derives these marks from the spec, from Kubernetes or from Ceph.",
+  identity:
+    "These records store facts about an object that the operator could not find out in any other way later.",
   ownership:
-    "Such a record says who has created an object or made a change, so that the operator undoes only its own changes.",
+    "These records say who has created an object or made a change, so that the operator undoes only its own changes.",
   progress:
-    "Such a record says how far an operation has progressed, where the state of the cluster alone would be ambiguous.",
-  input: "Users or other programs set such a mark, and the operator only reads it.",
+    "These records say how far an operation has progressed. The operator uses them where the state of the cluster alone would be ambiguous.",
+  input: "Users or other programs set these marks. The operator only reads them.",
 } as const;
 
 export type Nature = keyof typeof natures;

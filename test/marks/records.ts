@@ -5,11 +5,11 @@ export const records: readonly RecordMark[] = [
   {
     place: "label",
     keys: ["osd.rook.io/goal", "osd.rook.io/uuid", "osd.rook.io/was-out"],
-    on: "a Job that will wipe an OSD, created suspended before `osd out` and deleted last",
+    on: "a Job that will wipe an OSD. The operator creates it in a suspended state before `osd out`, and deletes it last",
     is: "progress",
     says: "that the operator has begun the [removal of that OSD](../develop/safety.md#replacing-or-removing-an-osd), and whether the OSD was out before",
     ifLost:
-      "The removal continues with a new Job, but the successor may get another id. After a cancellation, or in a migration that has not stopped the OSD yet, the status asks you to mark it in.",
+      "The removal continues with a new Job, but the replacement OSD might get another ID. If you have cancelled the removal, or if a migration has not stopped the OSD yet, the status asks you to mark the OSD `in`.",
   },
   {
     place: "label",
@@ -18,7 +18,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the daemons are missing on purpose, and which nodes are to be wiped",
     ifLost:
-      "The clean-up begins again. It misses a node that the spec no longer selects, if its daemons are gone. If the identity is gone too, the status says how to end the deletion.",
+      "The clean-up begins again. It skips a node if the spec no longer selects that node and the node's daemons are gone. If the cluster's identity is gone too, the status says how to end the deletion.",
   },
   {
     place: "other",
@@ -41,16 +41,16 @@ export const records: readonly RecordMark[] = [
     keys: ["mds.*"],
     on: "Ceph's users, from which these keys are deleted first",
     is: "progress",
-    says: "that the operator, and no user, has failed the file system, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
+    says: "that it was the operator, not a user, that marked the file system as failed, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
     ifLost:
-      "If the keys are back, the file system counts as under repair. The deletion waits, and its status says how to continue.",
+      "If the keys exist again, the operator assumes that a user is repairing the file system. The deletion waits, and its status says how to continue.",
   },
   {
     place: "other",
     keys: ["maxSurge: 0", "maxUnavailable"],
     on: "the Deployment of RGWs",
     is: "progress",
-    says: "that a new Pod fits on no node, so the rest of the roll-out stops an old RGW first, and how many RGWs may be missing meanwhile because they have no node",
+    says: "that a new Pod fits on no node. For the rest of the rollout, an old RGW therefore stops before a new one starts. The record also says how many RGWs can be missing during that time because they have no node",
     ifLost: "The operator tries a new Pod first again, and counts the RGWs that have no node.",
   },
   {
@@ -58,9 +58,9 @@ export const records: readonly RecordMark[] = [
     keys: ["managedFields[].time"],
     on: "each daemon's Deployment, in the operator's entry, which the API server writes",
     is: "progress",
-    says: "when the operator last changed the Deployment. That tells a restart from a fault, and a revert from a new edit",
+    says: "when the operator last changed the Deployment. The operator uses this time to distinguish a restart from a fault, and a revert from a new edit",
     ifLost:
-      "The age of the daemon's Pod and of its ReplicaSets tells whether a change took it down. Waits that begin with the last change, such as the hour before a dead OSD is removed, count as over.",
+      "The operator uses the age of the daemon's Pod and ReplicaSets to decide whether a change stopped the daemon. It treats waiting periods that begin with the last change as finished. An example is the hour before a dead OSD is removed.",
   },
   {
     place: "key of a Secret",
@@ -85,7 +85,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that its bucket claim was bound",
     ifLost:
-      "The bucket claim binds again. Until then, its deletion may keep the bucket. It gets no Secret while RGW refuses its versioning or object lock.",
+      "The bucket claim binds again. If you delete the claim before then, the bucket might be kept. The claim gets no Secret while RGW refuses the bucket's versioning or object lock.",
   },
   {
     place: "other",
@@ -118,7 +118,8 @@ export const records: readonly RecordMark[] = [
     on: "the cluster's namespace, written before a [fence](../develop/safety.md#the-record-of-a-fence) and removed last",
     is: "ownership",
     says: "which machine was fenced, in which boot, when, and with which addresses",
-    ifLost: "The taint still ends with the next boot, but the fence remains until a user lifts it.",
+    ifLost:
+      "The operator still removes the taint after the next boot, but the fence remains until a user removes it.",
   },
   {
     place: "other",
@@ -126,23 +127,24 @@ export const records: readonly RecordMark[] = [
     on: "a fenced Node, as a taint with the operator's value",
     is: "ownership",
     says: "that the operator has freed the node's volumes",
-    ifLost: "The operator sets it again while the fence stands.",
+    ifLost: "The operator sets the taint again as long as the node is fenced.",
   },
   {
     place: "other",
     keys: ["rook-ceph-osd-*"],
     on: "the OSDs' PodDisruptionBudgets during a [drain](../develop/safety.md#drains)",
     is: "ownership",
-    says: "that `noout` on the one failure domain without a PodDisruptionBudget is the operator's",
-    ifLost: "If that happens just as the drain ends, the flag remains until a user removes it.",
+    says: "that the operator has set `noout` on the only failure domain that has no PodDisruptionBudget",
+    ifLost:
+      "If the record is lost just as the drain ends, the flag remains until a user removes it.",
   },
   {
     place: "other",
     keys: ["replicas: 0"],
     on: "the Deployment of a mon or an OSD, by its field manager",
     is: "ownership",
-    says: "that the operator has stopped the daemon in order to replace it, or that `jackdaw recover` has",
-    ifLost: "The daemon counts as stopped by a user, and the status says so.",
+    says: "that the operator has stopped the daemon in order to replace it, or that `jackdaw recover` has stopped it",
+    ifLost: "The operator assumes that a user has stopped the daemon, and says so in the status.",
   },
   {
     place: "other",
@@ -151,7 +153,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "that the cluster is [shut down](../operate/shutdown.md), which nodes the command has cordoned, whether it has set `noout`, and which daemons and how many PGs were already unavailable",
     ifLost:
-      "The operator takes the planned absence for a failure. The cordons and the flag remain until a user removes them.",
+      "The operator treats the planned shutdown as a failure. The cordons and the flag remain until a user removes them.",
   },
   {
     place: "other",
@@ -160,7 +162,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "that the command works on the cluster, the time of its backup, and the objects whose [deletion it cancels](../develop/recovery.md#a-pending-deletion)",
     ifLost:
-      "The operator acts on the cluster again. An object that a cancellation has not created again yet is missing until a user applies its manifest.",
+      "The operator acts on the cluster again. If the command was cancelling a deletion, an object that it has not re-created yet remains missing until a user applies its manifest.",
   },
   {
     place: "other",
@@ -175,7 +177,7 @@ export const records: readonly RecordMark[] = [
     keys: ["ceph*.ceph.rook.io", "objectbucket.io/finalizer"],
     on: "each object that the operator reconciles",
     is: "ownership",
-    says: "that the operator has begun to create something for it. Of two CephObjectStoreUsers for one user, the one with the finalizer creates it",
+    says: "that the operator has begun to create something for it. If two CephObjectStoreUsers describe the same user, the object with the finalizer creates the user",
     ifLost:
       "The operator sets it again. An object that is deleted meanwhile leaves its data in Ceph.",
   },
@@ -185,15 +187,17 @@ export const records: readonly RecordMark[] = [
     on: "the placement tags of an S3 user, and the email of an account",
     is: "ownership",
     says: "which object has created it",
-    ifLost: "The user or account may count as an administrator's, and then outlives its object.",
+    ifLost:
+      "The operator might assume that an administrator has created the user or account. It is then kept when its object is deleted.",
   },
   {
     place: "tag in RGW",
     keys: ["ceph.rook.io/adopted-by"],
     on: "the placement tags of an S3 user",
     is: "ownership",
-    says: "that an object has only found the user, or its account",
-    ifLost: "**The user or account may count as the object's own, and be deleted with it.**",
+    says: "that an object has adopted the user or its account, and has not created it",
+    ifLost:
+      "**The operator might assume that the object has created the user or account, and delete it with the object.**",
   },
   {
     place: "other",
@@ -201,7 +205,7 @@ export const records: readonly RecordMark[] = [
     on: "a topic in RGW",
     is: "ownership",
     says: "the namespace whose CephBucketTopic has created it",
-    ifLost: "The operator decides by the topic's owner and destination.",
+    ifLost: "The operator uses the topic's owner and destination to decide who has created it.",
   },
   {
     place: "other",
@@ -210,7 +214,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "that Rook has created an account without a mark",
     ifLost:
-      "If the spec has `accountID` and the object has no root user there, the account counts as an administrator's.",
+      "If the spec has `accountID` and the object has no root user there, the operator assumes that an administrator has created the account.",
   },
   {
     place: "annotation",
@@ -219,7 +223,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "their owner, which may be in another namespace",
     ifLost:
-      "If the object differs from what the operator wants, it counts as a user's: it gets no updates, and outlives its owner.",
+      "If the object differs from what the operator wants, the operator assumes that a user has created it. The object then gets no updates, and is kept when its owner is deleted.",
   },
   {
     place: "annotation",
@@ -242,7 +246,7 @@ export const records: readonly RecordMark[] = [
     keys: ["ceph.rook.io/has-service-monitor"],
     on: "a Service of metrics, set first and removed last",
     is: "ownership",
-    says: "that a ServiceMonitor may be left to remove",
+    says: "that a ServiceMonitor might exist, which the operator must remove later",
     ifLost: "That ServiceMonitor remains after monitoring is turned off.",
   },
   {
@@ -258,7 +262,7 @@ export const records: readonly RecordMark[] = [
     keys: ["mon_cluster_log_to_stderr"],
     on: "Ceph's configuration of a single mon, such as `mon.a`, with the value `false`",
     is: "ownership",
-    says: "that the operator has silenced the mon while its kubelet reported a fault. Ceph does not record who has set an option, so the operator removes this one, and `log_to_stderr: false` beside it, also if a user has set them. It keeps what `cephConfig` specifies, and what is set for all mons",
+    says: "that the operator has silenced the mon while its kubelet reported a fault. Ceph does not record who has set an option. The operator therefore removes this option and the accompanying `log_to_stderr: false`, even if a user has set them. It keeps options that are in `cephConfig`, and options that are set for all mons",
     ifLost: "The mon writes no log to its container's output until a user removes `log_to_stderr`.",
   },
   {
@@ -274,8 +278,8 @@ export const records: readonly RecordMark[] = [
     keys: ["ceph.cluster_fsid", "ceph.osds"],
     on: "the tags of a volume group",
     is: "ownership",
-    says: "whose group it is, and how many OSDs share it",
-    ifLost: "An empty group counts as a user's, and is kept.",
+    says: "which cluster the volume group belongs to, and how many OSDs share it",
+    ifLost: "The operator assumes that an empty volume group belongs to a user, and keeps it.",
   },
   {
     place: "key of a Secret",
@@ -326,8 +330,9 @@ export const records: readonly RecordMark[] = [
     keys: ["jackdaw/dashboard/password-digest"],
     on: "Ceph",
     is: "identity",
-    says: "a salted digest of the password that the operator has set last. Setting it in each pass would undo a change in the dashboard",
-    ifLost: "The operator records a new digest, and misses a change of the Secret at that moment.",
+    says: "a salted digest of the password that the operator has set last. If the operator set the password in each pass, it would undo a password change made in the dashboard",
+    ifLost:
+      "The operator records a new digest, and does not notice if the Secret has changed at the same time.",
   },
   {
     place: "annotation",
@@ -368,14 +373,14 @@ export const records: readonly RecordMark[] = [
     is: "identity",
     says: "the bucket, user and settings that a bucket claim got, and whether the bucket is retained",
     ifLost:
-      "The bucket claim binds like a new one, and finds its user by the mark. **It can forget Retain**, so a finalizer protects the ObjectBucket. A previous user, and settings that were removed from the spec, remain.",
+      "The bucket claim binds like a new one, and finds its user by the user's tag in RGW. **The reclaim policy `Retain` can be lost**, so a finalizer protects the ObjectBucket. A previous user, and settings that were removed from the spec, remain.",
   },
   {
     place: "other",
     keys: ["containerPort"],
     on: "the mgrs' Deployments, if `dashboard` or `http-metrics` is below 1024",
     is: "identity",
-    says: "that the mgrs listen on such a port, which only some nodes allow. Clients may rely on it, also while Ceph does not answer",
+    says: "that the mgrs listen on such a port, which only some nodes allow. Clients might rely on that port, even while Ceph does not answer",
     ifLost: "The mgrs move to their usual ports, and only the Service has the low port.",
   },
   {
@@ -384,7 +389,7 @@ export const records: readonly RecordMark[] = [
     on: "a CephFilesystem",
     is: "identity",
     says: "which data pool was first, and how many ranks ran. `jackdaw recover` refuses a rebuild that contradicts them",
-    ifLost: "The command compares the spec only with the pools' ids, and believes `activeCount`.",
+    ifLost: "The command compares the spec only with the pools' ids, and trusts `activeCount`.",
   },
   {
     place: "label",
@@ -408,7 +413,8 @@ export const records: readonly RecordMark[] = [
     on: "the Deployment of an OSD",
     is: "identity",
     says: "whether the OSD moves with its PVC, and the type of its store",
-    ifLost: "A portable OSD counts as bound to a node that does not exist.",
+    ifLost:
+      "The operator assumes that a portable OSD is bound to a node, and that node does not exist.",
   },
   {
     place: "other",

@@ -62,8 +62,8 @@ The operator serves these metrics at \`/metrics\` of its health port (\`--health
 manifests), unless you [close them](../operate/security.md#close-the-operators-metrics). [Monitoring](../operate/monitoring.md) covers the installation, and the metrics of Ceph itself.
 By default, \`jackdaw_object_not_ready_seconds\` has values only while monitoring is on.
 
-Metrics named \`controller_runtime_…\`, \`workqueue_…\` and \`leader_election_…\` have the names and labels of controller-runtime's, so existing
-dashboards work. Their histograms have fewer buckets.
+Metrics named \`controller_runtime_…\`, \`workqueue_…\` and \`leader_election_…\` have the same names and labels as the metrics of controller-runtime, so existing
+dashboards work. The operator's histograms have fewer buckets than those of controller-runtime.
 
 ${markdownTable(["name", "type", "labels", "meaning"], rows)}
 | label | values |
@@ -89,15 +89,16 @@ interface Role {
 /** Where each role of manifests/common.yaml applies. */
 const scopes: Readonly<Record<string, string>> = {
   "rook-ceph-global":
-    "In the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
+    "This role applies in the whole Kubernetes cluster. The Secret `rook-ceph-mon` contains Ceph's admin key.",
   "rook-ceph-object-bucket":
-    "Only where it is bound: in the namespaces with [bucket claims or users](../s3/buckets.md#permissions-that-the-operator-needs) of an object store.",
+    "This role applies only in the namespaces where it is bound. These are the namespaces with [bucket claims or users](../s3/buckets.md#permissions-that-the-operator-needs) of an object store.",
   "rook-ceph-operator":
-    "In each namespace with a CephCluster. The operator creates Pods only in dry runs.",
+    "This role applies in each namespace with a CephCluster. The operator creates Pods only in dry runs.",
   "rook-ceph-osd-key-rotation":
-    "In each namespace with a CephCluster, for the CronJobs that replace the passphrases of OSDs.",
-  "rook-ceph-purge-osd": "In each namespace with a CephCluster, for the Job that removes OSDs.",
-  "rook-ceph-system": "In the operator's namespace.",
+    "This role applies in each namespace with a CephCluster. It is for the CronJobs that replace the passphrases of OSDs.",
+  "rook-ceph-purge-osd":
+    "This role applies in each namespace with a CephCluster. It is for the Job that removes OSDs.",
+  "rook-ceph-system": "This role applies in the operator's namespace.",
 };
 
 function permissionsSection(): string {
@@ -122,17 +123,15 @@ function permissionsSection(): string {
 
 The following tables list what the operator may do. [Architecture](../develop/architecture.md#cache-and-permissions) has the reasons.
 
-\`manifests/common.yaml\` grants all of it for the namespace \`rook-ceph\`. Before you create a CephCluster in another namespace, create the
-Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example, and the operator prints
-them for any namespace:
+\`manifests/common.yaml\` grants all these permissions for the namespace \`rook-ceph\`. Before you create a CephCluster in another namespace, create the
+Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example. The following command prints these objects for any namespace:
 
 \`\`\`sh
 kubectl -n rook-ceph exec deploy/rook-ceph-operator -- rook rights NAMESPACE | kubectl apply -f -
 \`\`\`
 
-If they are missing, the CephCluster reports \`MissingRights\` with this command.
+If these objects are missing, the CephCluster reports \`MissingRights\`, and its message contains this command.
 
-To [fence dead nodes](../troubleshoot/dead-nodes.md), it also needs \`manifests/fencing.yaml\`: \`list\` on all Pods, and \`patch\` on Nodes, which a policy
-limits to its own taint.
+To [fence dead nodes](../troubleshoot/dead-nodes.md), the operator also needs \`manifests/fencing.yaml\`. That file grants \`list\` on all Pods and \`patch\` on Nodes. An admission policy limits such patches to the operator's own taint.
 ${sections.join("")}`;
 }

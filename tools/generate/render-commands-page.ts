@@ -11,18 +11,18 @@ export function commandsPage(): string {
   ]);
   return `# Commands
 
-This page lists the commands of \`jackdaw\`. \`jackdaw COMMAND --help\` prints the same.
+This page lists the commands of \`jackdaw\`. \`jackdaw COMMAND --help\` prints the same information.
 
 ${markdownTable(["command", "purpose"], rows)}
 The package also installs the program \`kubectl-jackdaw\`. If it is in \`PATH\`, \`kubectl jackdaw\` is the same as \`jackdaw\`. In a clone,
-\`npm run build\` writes the program to \`dist/main.mjs\`; in the operator's image it is \`rook\`.
+\`npm run build\` writes the CLI to \`dist/main.mjs\`. In the operator's image, the CLI is named \`rook\`.
 
 | topic | behavior |
 | --- | --- |
-| flags | \`--name value\` or \`--name=value\`. \`-n\`, \`--context\`, \`--kubeconfig\` and \`-o\` may also stand before the command |
+| flags | \`--name value\` or \`--name=value\`. \`-n\`, \`--context\`, \`--kubeconfig\` and \`-o\` can also come before the command |
 | the cluster | commands [read a kubeconfig](settings.md#kubeconfig-and-proxies) as kubectl does. They reach Ceph through \`exec\` in a mon's Pod |
 | colors | only on a terminal, and never if \`NO_COLOR\` is set |
-| exit codes | 1 after an error, 2 for an unknown command; some commands have more |
+| exit codes | 1 after an error, 2 for an unknown command; some commands have more exit codes |
 ${entries(commands).map(section).join("")}
 ${jsonSection}`;
 }
@@ -31,38 +31,39 @@ const jsonSection = `## The JSON of the commands
 
 ### JSON of \`status\`
 
-The JSON has \`state\`, the figures, \`operatorProgram\`, \`source\`, \`objects.notReady\` with the whole messages, \`notChecked\`, and
-\`problems\`. Each problem has \`severity\`, \`code\`, \`summary\`, \`detail\`, \`since\`, \`evidence\`, \`effects\`, \`claims\`, \`involved\`,
-\`remedy\` and \`isOfTenant\`. In \`operatorProgram\`, \`version\` is the tag of the image, and \`build\` has the \`version\` and \`commit\` that the working
-operator names.
+The JSON contains the cluster's figures and the fields \`state\`, \`operatorProgram\`, \`source\`, \`objects.notReady\`, \`notChecked\` and \`problems\`. \`objects.notReady\` has the complete status messages. Each problem has \`severity\`, \`code\`, \`summary\`, \`detail\`, \`since\`, \`evidence\`, \`effects\`, \`claims\`, \`involved\`,
+\`remedy\` and \`isOfTenant\`. In \`operatorProgram\`, \`version\` is the tag of the image. \`build\` has the \`version\` and \`commit\` that the running operator reports.
 
 ### JSON of \`probe\`
 
 | field of \`--output json\` | content |
 | --- | --- |
 | \`state\` | \`passed\`, \`warning\`, \`fault\` or \`unchecked\` |
-| \`nodes\`, \`classes\` | The rows of the matrices. Each check has a \`verdict\`: \`ok\`, \`warning\`, \`fault\` or \`unchecked\`. A class has \`speed\` with \`--speed\` |
-| \`problems\` | Each with \`severity\`, \`code\`, \`summary\`, \`evidence\` and \`remedy\`, and the \`nodes\` and \`classes\` that have it |
-| \`notChecked\`, \`notes\` | Why checks were not made, and what limits those that have passed |
+| \`nodes\`, \`classes\` | The rows of the matrices. Each check has a \`verdict\`: \`ok\`, \`warning\`, \`fault\` or \`unchecked\`. If you pass \`--speed\`, each class also has the field \`speed\` |
+| \`problems\` | Each problem has \`severity\`, \`code\`, \`summary\`, \`evidence\` and \`remedy\`. Its \`nodes\` and \`classes\` list where it occurs |
+| \`notChecked\`, \`notes\` | Why some checks were skipped, and the limitations of the checks that passed |
 
 ### JSON of \`capacity\`
 
-Amounts are in bytes, and ratios from 0 to 1.
+Amounts are in bytes. Ratios range from 0 to 1.
 With \`--without\`, the key \`without\` takes the place of \`worstDisk\` and \`worstNode\`. If several OSDs depend on the worst disk,
-\`worstDisk.device\` has its \`node\` and \`name\`. If the number of PGs limits a pool, \`limit.fewPgs\` has that number.
+\`worstDisk.device\` has the disk's \`node\` and \`name\`. If the number of PGs limits a pool, \`limit.fewPgs\` has that number.
 \`isClose\` marks a close result, and \`unsettledPgs\` counts the PGs that are degraded, moving or inactive.
 `;
+
+/** The help is plain text, in which a flag has no marks. */
+const withFlagsAsCode = (text: string) => text.replaceAll(/(?<= )--?[a-z][a-z-]*/g, code);
 
 function section([name, command]: readonly [string, Command]): string {
   const { flags = {}, operands, examples } = command;
   const rows = Object.entries(flags).map(([flag, described]) => [
     code(flagTerm(flag, described)),
-    described.about,
+    withFlagsAsCode(described.about),
   ]);
   const usage = operands === undefined ? "" : `Its arguments are ${code(operands)}.\n\n`;
   const uses = markdownTable(
     ["example", "purpose"],
     examples.map(([line, about]) => [code(`jackdaw ${line}`), about]),
   );
-  return `\n## ${name}\n\n${descriptionOf(command)}\n\n${usage}${rows.length === 0 ? "" : `${markdownTable(["flag", "meaning"], rows)}\n`}${uses}`;
+  return `\n## ${name}\n\n${withFlagsAsCode(descriptionOf(command))}\n\n${usage}${rows.length === 0 ? "" : `${markdownTable(["flag", "meaning"], rows)}\n`}${uses}`;
 }

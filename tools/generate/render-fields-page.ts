@@ -34,15 +34,14 @@ export function fieldsPage(
 This page says what each kind of resource creates and deletes, and which of its fields the operator uses.
 
 ${kindsTable(crds)}
-If a spec sets a field that has no effect yet, the status and an event name the field, unless its value is one of the defaults listed below.
-The status, but no event, names obsolete fields: Rook ignores them as well, or this operator does not need them.
+If you set a field that has no effect yet, the operator reports the field in the status and in an event. It does not report the default values in the tables "Not reported".
+An obsolete field is a field that Rook also ignores, or that this operator does not need. The operator reports obsolete fields in the status, but sends no event.
 
-In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. A field includes all fields below it
-that have no row of their own. [Removing a setting](../operate/settings.md#remove-a-setting) explains the column "after removal".
+In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. The row of a field also applies to its nested fields, unless they have their own row. [Removing a setting](../operate/settings.md#remove-a-setting) explains the column "after removal".
 ${crds.map((crd) => sectionOf(crd, aboutOf(crd), ofPools)).join("")}
 ## Fields of every pool
 
-A CephBlockPool has these fields directly in its spec. A CephFilesystem, a CephObjectStore and a CephObjectZone have them in each metadata pool and data pool.
+A CephBlockPool has these fields directly in its spec. A CephFilesystem, a CephObjectStore and a CephObjectZone have these fields in each metadata pool and each data pool.
 ${table("Acts", ofPools, "acts")}`;
 }
 

@@ -52,16 +52,15 @@ export function healthChecksPage(): string {
   return `# Health checks
 
 This page lists the checks behind \`HEALTH_WARN\` and \`HEALTH_ERR\` in Ceph 18 to 21, and what to do about each on Kubernetes.
-[\`jackdaw status\`](../operate/check.md#start-with-jackdaw-status) shows those that Ceph raises, with their daemons, nodes and disks, and fills
-in the capital words of the commands. It offers only the steps that apply. Run Ceph's commands with
+[\`jackdaw status\`](../operate/check.md#start-with-jackdaw-status) shows the checks that Ceph raises, with the affected daemons, nodes and disks. In the commands, it replaces placeholders such as \`NAME\` with the real values. It offers only the steps that apply. Run Ceph's commands with
 [\`jackdaw tools\`](../operate/check.md#run-cephs-commands-with-or-without-the-toolbox). If a daemon does not answer \`ceph tell NAME ops\`, run \`ceph daemon NAME ops\` in its Pod.
 
-The severity is that of \`jackdaw status\`, with these exceptions:
+The tables show the severity that \`jackdaw status\` gives each check, with these exceptions:
 
-- A check that Ceph calls an error is at least a fault, unless a repair or a rotation of keys is about to end it.
-- Requests that OSDs have blocked for 5 minutes are an outage, and so is a rank of CephFS that has not become active within 2 minutes.
-- Missing replicas are a fault if a flag, a lack of space or a lack of OSDs keeps Ceph from restoring them.
-- Laggy PGs have no check. They count as progress, and \`ceph pg ls laggy\` lists them.
-- A repair that runs is progress, and so are the faults that a restarting daemon causes.
+- If Ceph reports a check as an error, the severity is at least a fault, unless a repair or a key rotation is about to clear the check.
+- If OSDs have blocked requests for 5 minutes, this is an outage. It is also an outage if a CephFS rank has not become active within 2 minutes.
+- Missing replicas are a fault if Ceph cannot restore them because of a flag, too little free space, or too few OSDs.
+- Ceph has no check for laggy PGs. They count as progress. To list them, run \`ceph pg ls laggy\`.
+- A running repair counts as progress. Faults that a restarting daemon causes also count as progress.
 ${sections.join("")}`;
 }

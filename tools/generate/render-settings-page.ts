@@ -16,28 +16,28 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
   context: ["the current context", "context in the kubeconfig"],
   namespace: [
     "`rook-ceph`",
-    "the operator's own namespace: its Lease is there, and labels and names of CSI drivers contain it",
+    "the operator's own namespace: it contains the operator's Lease. The namespace is also part of some labels, and of the names of the CSI drivers",
   ],
   "watch-namespace": [
     "all namespaces",
-    "reconcile objects in this namespace only, and the ObjectBucketClaims of any namespace whose store is in this one. The operator still reads the CephClusters of other namespaces, to avoid their directories and the ports of their mons",
+    "reconcile objects in this namespace only. The operator also reconciles ObjectBucketClaims in other namespaces if their store is in this namespace. It still reads the CephClusters of other namespaces, so that it does not use their directories or the ports of their mons",
   ],
   "current-namespace-only": [
     "`false`",
-    "`true`: without `--watch-namespace`, reconcile objects in the operator's own namespace only",
+    "`true`: reconcile objects in the operator's own namespace only, unless `--watch-namespace` is set",
   ],
-  "leader-election": ["`true`", "`true`: of several replicas, only the leader reconciles"],
+  "leader-election": ["`true`", "`true`: if several replicas run, only the leader reconciles"],
   "health-port": [
     "`8080` in the cluster, `0` (off) outside",
     "port of `/healthz`, `/readyz` and `/metrics`",
   ],
   "serve-metrics": [
     "–",
-    "if unset, [`/metrics` names each object](../operate/security.md#close-the-operators-metrics) only while a CephCluster has `monitoring.enabled`; `true`: always; `false`: close `/metrics`, while the probes keep working",
+    "if unset, [`/metrics` names each object](../operate/security.md#close-the-operators-metrics) only while a CephCluster has `monitoring.enabled`; `true`: always list each object; `false`: turn `/metrics` off. The probes keep working",
   ],
   "log-level": [
     "`info`",
-    "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the nearest of these",
+    "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the closest of these levels",
   ],
   "log-format": ["`json` in the cluster, `text` outside", "json, text"],
   "ceph-transport": [
@@ -75,11 +75,11 @@ const ofDemo: Descriptions<keyof DemoFlags> = {
   "osds-per-node": ["`2`", "empty disks on each node"],
   operator: [
     "`yes`",
-    "run an operator, which holds the Lease; with `no`, the CephCluster waits for one that you run",
+    "run an operator, which holds the Lease; with `no`, the CephCluster waits until you start an operator yourself",
   ],
   upgrade: [
     "`yes` with the operator and up to 30 OSDs, else `no`",
-    "show an upgrade from Ceph 19.2.6 to 20.2.5, delete a Pod and kill the operator during it, and then claim a bucket",
+    "show an upgrade from Ceph 19.2.6 to 20.2.5, and then claim a bucket. During the upgrade, the demo deletes a Pod and kills the operator",
   ],
   once: [
     "–",
@@ -87,7 +87,7 @@ const ofDemo: Descriptions<keyof DemoFlags> = {
   ],
   timeout: [
     "–",
-    "seconds that `--once` allows for each of the bring-up, the upgrade and the bucket. Without it, `--once` gives up after 60 s without progress, or more for many OSDs",
+    "seconds that `--once` allows for each part: the start of the cluster, the upgrade and the bucket. Without this flag, `--once` gives up after 60 s without progress. It waits longer if there are many OSDs",
   ],
 };
 
@@ -112,18 +112,14 @@ This page lists the operator's flags and variables, [the defaults that it gives 
 ${markdownTable(["flag", "environment", "default", "meaning"], flags)}
 ## Settings in a ConfigMap
 
-The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. The operator uses the first
-value that it finds: in a flag, in the ConfigMap, in the environment. It watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
-\`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\`, \`JACKDAW_FENCE_DEAD_NODES\`, \`JACKDAW_FENCE_DELAY\`, \`JACKDAW_SERVE_METRICS\` and \`JACKDAW_SELINUX_OPTIONS\` take effect immediately, the others when the operator restarts:
+The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. A flag takes precedence over the ConfigMap, and the ConfigMap takes precedence over the environment. The operator watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
+\`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\`, \`JACKDAW_FENCE_DEAD_NODES\`, \`JACKDAW_FENCE_DELAY\`, \`JACKDAW_SERVE_METRICS\` and \`JACKDAW_SELINUX_OPTIONS\` take effect immediately. The other variables take effect when the operator restarts. For example:
 
 \`\`\`sh
 kubectl -n rook-ceph patch configmap rook-ceph-operator-config --type merge -p '{"data":{"ROOK_LOG_LEVEL":"DEBUG"}}'
 \`\`\`
 
-If a value is invalid, only this setting keeps its previous value, and the operator's log says why. After a restart of the operator, the setting has the
-value of the environment, or its default. In the cluster, the operator starts only after it has read the ConfigMap, or Kubernetes has answered
-that it does not exist; until then, \`/readyz\` and the log say why it waits. The log also names the following keys of Rook if they have
-another value than in Rook's charts, there or in the environment, because they have no effect:
+If a value is invalid, that setting keeps its previous value, and the operator's log says why. Other settings are not affected. After a restart of the operator, the invalid setting has the value from the environment, or its default. In the cluster, the operator does not start until it has read the ConfigMap, or has learned that the ConfigMap does not exist. Until then, \`/readyz\` and the log say why the operator waits. The following keys of Rook have no effect. If the ConfigMap or the environment gives such a key a different value than Rook's charts do, the operator logs the key:
 
 ${markdownTable(["key", "what happens instead"], idle)}
 ## Kubeconfig and proxies
@@ -132,18 +128,17 @@ The operator and \`plan\` read a kubeconfig as kubectl does, and use the same cr
 
 | topic | behavior |
 | --- | --- |
-| which file | \`--kubeconfig\`, else \`KUBECONFIG\`, else \`~/.kube/config\`, else the service account of the Pod. Only \`jackdaw operator\` and \`jackdaw ceph osd remove\` take that account before \`~/.kube/config\` |
-| several files | the first file that has a name, or a \`current-context\`, takes precedence. Missing files are skipped. Relative paths start at the directory of their file |
-| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files are read again every 60 s. None are sent to an \`http://\` server |
-| server's certificate | must be in \`certificate-authority\`, or come from a CA there, which may be an intermediate one. Without that field, the CAs of Node and of the system count, or those in \`SSL_CERT_FILE\` and \`SSL_CERT_DIR\` in place of the system's |
+| which file | \`--kubeconfig\`, else \`KUBECONFIG\`, else \`~/.kube/config\`, else the service account of the Pod. Only \`jackdaw operator\` and \`jackdaw ceph osd remove\` prefer the service account to \`~/.kube/config\` |
+| several files | if several files define the same name, or a \`current-context\`, the first file takes precedence. Missing files are skipped. Relative paths start at the directory of their file |
+| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files are read again every 60 s. No credentials are sent to an \`http://\` server |
+| server's certificate | must be in \`certificate-authority\`, or be signed by a CA in that field. An intermediate CA is enough. Without that field, the CAs of Node.js and of the system are trusted. \`SSL_CERT_FILE\` and \`SSL_CERT_DIR\` replace the system's CAs |
 | impersonation | \`as\`, \`as-uid\`, \`as-groups\`, \`as-user-extra\` |
 | \`exec\` plugins | get \`KUBERNETES_EXEC_INFO\`, and can prompt on the terminal. A plugin runs again when its credential expires or the API server rejects it |
-| kuberc | a plugin runs only if \`credentialPluginPolicy\` and \`credentialPluginAllowlist\` in \`~/.kube/kuberc\` allow it. \`KUBERC\` specifies another file, and \`KUBERC=off\` or \`KUBECTL_KUBERC=false\` ignores the file. Its aliases and defaults have no effect |
+| kuberc | a plugin runs only if \`credentialPluginPolicy\` and \`credentialPluginAllowlist\` in \`~/.kube/kuberc\` allow it. \`KUBERC\` specifies another file, and \`KUBERC=off\` or \`KUBECTL_KUBERC=false\` ignores the file. The aliases and defaults in the file have no effect |
 | proxy | the cluster's \`proxy-url\`; else \`HTTPS_PROXY\`, or \`HTTP_PROXY\` for an \`http://\` server. The schemes are \`http\`, \`https\` and \`socks5\` |
 | no proxy | the variables do not apply to loopback, nor to the domains, addresses and networks in \`NO_PROXY\` |
 
-The variables also apply in the operator's Pod. If it has \`HTTPS_PROXY\`, add the address of the Service \`kubernetes\`, or the network of all
-Services, to \`NO_PROXY\`: for example \`10.96.0.0/12\`.
+The proxy variables also apply in the operator's Pod. If the Pod has \`HTTPS_PROXY\`, add the address of the Service \`kubernetes\` to \`NO_PROXY\`. You can also add the network of all Services instead, for example \`10.96.0.0/12\`.
 
 ## Settings of the demo
 

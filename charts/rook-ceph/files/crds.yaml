@@ -109,7 +109,7 @@ spec:
                   format: int64
                 cephConfig:
                   type: object
-                  description: Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here remains set in Ceph.
+                  description: Ceph configuration options, grouped by section, such as `global`, `mon` or `osd.3`. If you remove an option here, it remains set in Ceph.
                   nullable: true
                   additionalProperties:
                     type: object
@@ -117,7 +117,7 @@ spec:
                       type: string
                 cephConfigFromSecret:
                   type: object
-                  description: Like cephConfig, with values from Secrets in this namespace.
+                  description: Like `cephConfig`, but the values come from Secrets in this namespace.
                   nullable: true
                   additionalProperties:
                     type: object
@@ -235,7 +235,7 @@ spec:
                       description: Create PodDisruptionBudgets that limit how many daemons a node drain evicts at the same time.
                     osdMaintenanceTimeout:
                       type: integer
-                      description: Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.
+                      description: Minutes for which the operator prevents Ceph from marking the OSDs of a drained node `out`. Defaults to 30.
                       format: int64
                     pgHealthCheckTimeout:
                       type: integer
@@ -246,7 +246,7 @@ spec:
                       description: Regular expression for the states in which a placement group (PG) is healthy.
                 removeOSDsIfOutAndSafeToRemove:
                   type: boolean
-                  description: Remove OSDs that are down and out once Ceph no longer needs their data.
+                  description: Remove OSDs that are `down` and `out`, as soon as Ceph no longer needs their data.
                 mon:
                   type: object
                   description: The mons (Ceph monitors). They store the cluster maps; a majority of them must run.
@@ -259,23 +259,23 @@ spec:
                   properties:
                     allowMultiplePerNode:
                       type: boolean
-                      description: "Allow several mons on one node. Not for production: losing that node can cost the quorum."
+                      description: "Allow several mons on one node. Not for production: if that node fails, the mons can lose their quorum."
                     count:
                       type: integer
-                      description: "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: an even one tolerates no more failures."
+                      description: "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: 4 mons tolerate no more failures than 3."
                       minimum: 0
                       maximum: 9
                     externalMonIDs:
                       type: array
-                      description: IDs of mons that you run elsewhere. The operator leaves them in the quorum, in addition to count.
+                      description: IDs of mons that you run elsewhere. The operator keeps them in the quorum, and does not include them in `count`.
                       items:
                         type: string
                     failureDomainLabel:
                       type: string
-                      description: Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone.
+                      description: Node label that contains the zone, for `mon.zones`. Defaults to `topology.kubernetes.io/zone`.
                     floatingMon:
                       type: object
-                      description: "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in externalMonIDs."
+                      description: "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in `externalMonIDs`."
                       required:
                         - configmapName
                         - name
@@ -297,10 +297,10 @@ spec:
                       properties:
                         failureDomainLabel:
                           type: string
-                          description: Node label that contains the zone. Defaults to topology.kubernetes.io/zone.
+                          description: Node label that contains the zone. Defaults to `topology.kubernetes.io/zone`.
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within a zone. Defaults to host.
+                          description: Failure domain for the replicas within a zone. Defaults to `host`.
                         zones:
                           type: array
                           description: Exactly three zones, one of them the arbiter.
@@ -314,14 +314,14 @@ spec:
                                 description: "Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs."
                               name:
                                 type: string
-                                description: Name of the zone, as in the node label failureDomainLabel.
+                                description: Name of the zone. It is the value of the node label that `failureDomainLabel` specifies.
                               volumeClaimTemplate:
                                 type: object
                                 description: PVC template for the mons in this zone.
                                 x-kubernetes-preserve-unknown-fields: true
                     volumeClaimTemplate:
                       type: object
-                      description: PVC template for the mons' data, instead of dataDirHostPath.
+                      description: PVC template for the mons' data. If it is set, the mons use PVCs instead of `dataDirHostPath`.
                       x-kubernetes-preserve-unknown-fields: true
                     zones:
                       type: array
@@ -335,7 +335,7 @@ spec:
                             description: "No effect: only a zone of stretchCluster can be the arbiter."
                           name:
                             type: string
-                            description: Name of the zone, as in the node label failureDomainLabel.
+                            description: Name of the zone. It is the value of the node label that `failureDomainLabel` specifies.
                           volumeClaimTemplate:
                             type: object
                             description: PVC template for the mons in this zone.
@@ -355,7 +355,7 @@ spec:
                       maximum: 5
                     hostNetwork:
                       type: boolean
-                      description: Whether the mgrs run on the host network. Defaults to spec.network.
+                      description: Whether the mgrs run on the host network. By default, they follow `spec.network`.
                     modules:
                       type: array
                       description: Modules to enable or disable.
@@ -368,7 +368,7 @@ spec:
                             description: Whether the module is enabled.
                           name:
                             type: string
-                            description: Name of the module. For dashboard and prometheus, use dashboard.enabled and monitoring.metricsDisabled instead.
+                            description: Name of the module. For the module `dashboard`, use `dashboard.enabled` instead. For the module `prometheus`, use `monitoring.metricsDisabled`.
                           settings:
                             type: object
                             description: Settings of the module.
@@ -450,13 +450,13 @@ spec:
                   properties:
                     config:
                       type: object
-                      description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                      description: OSD settings, such as `deviceClass`, `crushRoot`, `initialWeight`, `primaryAffinity`, `metadataDevice`, `databaseSizeMB`, `walSizeMB`, `osdsPerDevice`, `encryptedDevice`.
                       nullable: true
                       additionalProperties:
                         type: string
                     deviceFilter:
                       type: string
-                      description: Use empty devices whose kernel name (sdb) matches this regular expression.
+                      description: Use empty devices whose kernel name, such as `sdb`, matches this regular expression.
                     devicePathFilter:
                       type: string
                       description: Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.
@@ -469,7 +469,7 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: OSD settings, such as `deviceClass`, `crushRoot`, `initialWeight`, `primaryAffinity`, `metadataDevice`, `databaseSizeMB`, `walSizeMB`, `osdsPerDevice`, `encryptedDevice`.
                             nullable: true
                             additionalProperties:
                               type: string
@@ -478,7 +478,7 @@ spec:
                             description: Path of the device, such as /dev/disk/by-id/…
                           name:
                             type: string
-                            description: Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.
+                            description: Name of the device, such as `sdb` or `/dev/sdb`. The operator uses a loop device only if you list it here.
                     useAllDevices:
                       type: boolean
                       description: Use every empty device. The operator never touches devices that contain data.
@@ -502,7 +502,7 @@ spec:
                       maximum: 1
                     flappingRestartIntervalHours:
                       type: integer
-                      description: Hours until an OSD restarts that ended itself because other OSDs often reported it as down. Defaults to 0.
+                      description: An OSD stops itself if other OSDs often report it as down. This field sets how many hours it then waits before it restarts. Defaults to 0.
                     fullRatio:
                       type: number
                       description: Usage ratio of an OSD above which clients can no longer write.
@@ -532,13 +532,13 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: OSD settings, such as `deviceClass`, `crushRoot`, `initialWeight`, `primaryAffinity`, `metadataDevice`, `databaseSizeMB`, `walSizeMB`, `osdsPerDevice`, `encryptedDevice`.
                             nullable: true
                             additionalProperties:
                               type: string
                           deviceFilter:
                             type: string
-                            description: Use empty devices whose kernel name (sdb) matches this regular expression.
+                            description: Use empty devices whose kernel name, such as `sdb`, matches this regular expression.
                           devicePathFilter:
                             type: string
                             description: Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.
@@ -551,7 +551,7 @@ spec:
                               properties:
                                 config:
                                   type: object
-                                  description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                                  description: OSD settings, such as `deviceClass`, `crushRoot`, `initialWeight`, `primaryAffinity`, `metadataDevice`, `databaseSizeMB`, `walSizeMB`, `osdsPerDevice`, `encryptedDevice`.
                                   nullable: true
                                   additionalProperties:
                                     type: string
@@ -560,7 +560,7 @@ spec:
                                   description: Path of the device, such as /dev/disk/by-id/…
                                 name:
                                   type: string
-                                  description: Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.
+                                  description: Name of the device, such as `sdb` or `/dev/sdb`. The operator uses a loop device only if you list it here.
                           useAllDevices:
                             type: boolean
                             description: Use every empty device. The operator never touches devices that contain data.
@@ -572,7 +572,7 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                           name:
                             type: string
-                            description: Name of the node, or the value of its label kubernetes.io/hostname.
+                            description: Name of the node, or the value of its label `kubernetes.io/hostname`.
                           resources:
                             type: object
                             description: Requests and limits of this node's OSDs.
@@ -610,7 +610,7 @@ spec:
                                       type: string
                     onlyApplyOSDPlacement:
                       type: boolean
-                      description: Apply only placement.osd to OSDs, not placement.all.
+                      description: Apply only `placement.osd` to OSDs, not `placement.all`.
                     osdMaxUpdatesInParallel:
                       type: integer
                       description: Maximum number of OSDs to update at the same time.
@@ -632,7 +632,7 @@ spec:
                         properties:
                           config:
                             type: object
-                            description: "OSD settings: deviceClass, crushRoot, initialWeight, primaryAffinity, metadataDevice, databaseSizeMB, walSizeMB, osdsPerDevice, encryptedDevice …"
+                            description: OSD settings, such as `deviceClass`, `crushRoot`, `initialWeight`, `primaryAffinity`, `metadataDevice`, `databaseSizeMB`, `walSizeMB`, `osdsPerDevice`, `encryptedDevice`.
                             nullable: true
                             additionalProperties:
                               type: string
@@ -645,7 +645,7 @@ spec:
                             description: Encrypt the volumes of new OSDs.
                           name:
                             type: string
-                            description: Name of the set, and prefix of its PVCs' names.
+                            description: Name of the set. The names of its PVCs begin with this name.
                           placement:
                             type: object
                             description: Scheduling constraints of the OSDs.
@@ -1107,10 +1107,10 @@ spec:
                                       type: string
                           portable:
                             type: boolean
-                            description: Whether new OSDs may move between nodes with their volumes.
+                            description: Whether new OSDs can move to another node, together with their volumes.
                           preparePlacement:
                             type: object
-                            description: Scheduling constraints of the Jobs that prepare the OSDs. Defaults to placement.
+                            description: Scheduling constraints of the Jobs that prepare the OSDs. Defaults to the set's `placement`.
                             nullable: true
                             properties:
                               nodeAffinity:
@@ -1613,7 +1613,7 @@ spec:
                             description: Tune the OSDs for fast volumes.
                           volumeClaimTemplates:
                             type: array
-                            description: "PVC templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing PVCs."
+                            description: "PVC templates for each OSD: one named `data`, and optionally `metadata` and `wal`. If you increase a size, existing PVCs are expanded too."
                             items:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
@@ -1623,17 +1623,17 @@ spec:
                       properties:
                         type:
                           type: string
-                          description: "Store type of the OSDs. No effect: Ceph's releases have only bluestore, and their ceph-volume refuses bluestore-rdr."
+                          description: "Store type of the OSDs. No effect: released versions of Ceph support only `bluestore`, and refuse `bluestore-rdr`."
                           enum:
                             - bluestore
                             - bluestore-rdr
                         updateStore:
                           type: string
-                          description: Set to yes-really-update-store to re-create existing OSDs with this type.
+                          description: Set to `yes-really-update-store` to re-create existing OSDs with the store type in `type`.
                           pattern: ^$|^yes-really-update-store$
                     useAllNodes:
                       type: boolean
-                      description: Use every node that can run OSD Pods. If storage.nodes is also set, new OSDs are created only within that list.
+                      description: Use every node that can run OSD Pods. If `storage.nodes` is also set, the operator creates new OSDs only on the nodes in that list.
                 network:
                   type: object
                   description: Network settings of the daemons.
@@ -1686,10 +1686,10 @@ spec:
                           description: "Require the msgr2 protocol: mons listen only on port 3300, not on port 6789 of the older protocol."
                     dualStack:
                       type: boolean
-                      description: The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily.
+                      description: The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on addresses of the family in `ipFamily`.
                     hostNetwork:
                       type: boolean
-                      description: "Deprecated; use provider: host instead."
+                      description: "Deprecated; use `provider: host` instead."
                     ipFamily:
                       type: string
                       description: IP family of the addresses on which daemons listen. Defaults to IPv4.
@@ -1699,7 +1699,7 @@ spec:
                         - IPv6
                     multiClusterService:
                       type: object
-                      description: "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. Mirror over the host network or multus."
+                      description: "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. For mirroring, use the host network or Multus."
                       properties:
                         clusterID:
                           type: string
@@ -1709,7 +1709,7 @@ spec:
                           description: Export the mons and OSDs to the other clusters.
                     provider:
                       type: string
-                      description: "Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors."
+                      description: Network of the daemons. Leave it empty for the Pod network. Use `host` for the host network, or `multus` for the networks in `selectors`.
                       nullable: true
                       enum:
                         - ""
@@ -1720,7 +1720,7 @@ spec:
                           message: set network.provider to the empty string first, and then to the new provider
                     selectors:
                       type: object
-                      description: "For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`."
+                      description: "For Multus: the NetworkAttachmentDefinitions for the networks `public` and `cluster`, each as `namespace/name`."
                       nullable: true
                       additionalProperties:
                         type: string
@@ -1734,7 +1734,7 @@ spec:
                       description: Create ServiceMonitors for the Prometheus Operator.
                     exporter:
                       type: object
-                      description: The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs do.
+                      description: The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs export these counters.
                       properties:
                         hostNetwork:
                           type: boolean
@@ -1794,7 +1794,7 @@ spec:
                                 type: string
                     externalMgrPrometheusPort:
                       type: integer
-                      description: Metrics port of those mgrs. Defaults to 9283.
+                      description: Metrics port of the mgrs in `externalMgrEndpoints`. Defaults to 9283.
                       minimum: 0
                       maximum: 65535
                     interval:
@@ -1819,7 +1819,7 @@ spec:
                       maximum: 65535
                     scrapeTimeoutSeconds:
                       type: integer
-                      description: Seconds that Prometheus waits for the metrics of a mgr or an exporter. At most `interval`, or 10 without one.
+                      description: Seconds that Prometheus waits for the metrics of a mgr or an exporter. It must not exceed `interval`, or 10 if `interval` is not set.
                       format: int64
                       minimum: 1
                 healthCheck:
@@ -1867,10 +1867,10 @@ spec:
                           properties:
                             disabled:
                               type: boolean
-                              description: "No effect: Ready depends on this check. Increase interval instead."
+                              description: "No effect: the condition `Ready` depends on this check. Increase `interval` instead."
                             interval:
                               type: string
-                              description: Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.
+                              description: Interval between checks of Ceph's status. Defaults to 60s. Until the cluster is Ready, the interval is at most 10s.
                             timeout:
                               type: string
                               description: No effect; accepted for compatibility with Rook.
@@ -2087,7 +2087,7 @@ spec:
                       properties:
                         allowedCiphers:
                           type: array
-                          description: Key types that Ceph accepts. A type remains allowed while a key has it.
+                          description: Key types that Ceph accepts. A type remains allowed as long as a key of that type exists.
                           minItems: 1
                           maxItems: 2
                           items:
@@ -2104,7 +2104,7 @@ spec:
                           properties:
                             keyGeneration:
                               type: integer
-                              description: "With keyRotationPolicy KeyGeneration: increase this number to rotate the keys."
+                              description: If `keyRotationPolicy` is `KeyGeneration`, increase this number to rotate the keys.
                               x-kubernetes-validations:
                                 - rule: self >= oldSelf
                                   message: keyGeneration can only increase
@@ -2120,7 +2120,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -2138,7 +2138,7 @@ spec:
                           properties:
                             keyGeneration:
                               type: integer
-                              description: "With keyRotationPolicy KeyGeneration: increase this number to rotate the keys."
+                              description: If `keyRotationPolicy` is `KeyGeneration`, increase this number to rotate the keys.
                               x-kubernetes-validations:
                                 - rule: self >= oldSelf
                                   message: keyGeneration can only increase
@@ -2154,7 +2154,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -2167,7 +2167,7 @@ spec:
                           properties:
                             keyGeneration:
                               type: integer
-                              description: "With keyRotationPolicy KeyGeneration: increase this number to rotate the keys."
+                              description: If `keyRotationPolicy` is `KeyGeneration`, increase this number to rotate the keys.
                               x-kubernetes-validations:
                                 - rule: self >= oldSelf
                                   message: keyGeneration can only increase
@@ -2183,7 +2183,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
                               enum:
                                 - aes
                                 - aes256k
@@ -2231,7 +2231,7 @@ spec:
                       type: string
                 placement:
                   type: object
-                  description: "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override all; tolerations add up."
+                  description: "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override those under `all`, but the tolerations of both apply."
                   nullable: true
                   additionalProperties:
                     type: object
@@ -3133,7 +3133,7 @@ spec:
                   description: Name of the Ceph user without `client.`. Defaults to the name of the CephClient.
                 secretName:
                   type: string
-                  description: Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.
+                  description: Secret in which the key is stored. Defaults to `rook-ceph-client-` followed by the name of the CephClient.
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: secretName cannot be changed in one step; remove it first, then set the new name
@@ -3169,7 +3169,7 @@ spec:
                           maximum: 4294967295
                         keyType:
                           type: string
-                          description: Type of the key. Kernels before 7.0 require aes. An existing key changes its type only with keyRotationPolicy KeyGeneration.
+                          description: Type of the key. Linux kernels older than 7.0 require `aes`. The type of an existing key changes only if `keyRotationPolicy` is `KeyGeneration`.
                           enum:
                             - ""
                             - aes
@@ -3307,7 +3307,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A Ceph pool, for RBD images unless its application says otherwise.
+          description: A Ceph pool. It stores RBD images, unless you set another application.
           required:
             - metadata
             - spec
@@ -3340,10 +3340,10 @@ spec:
                       message: name cannot be changed
                 failureDomain:
                   type: string
-                  description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                  description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                 crushRoot:
                   type: string
-                  description: CRUSH root of the pool. Defaults to the CephCluster's.
+                  description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                   nullable: true
                 deviceClass:
                   type: string
@@ -3351,7 +3351,7 @@ spec:
                   nullable: true
                 enableCrushUpdates:
                   type: boolean
-                  description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                  description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                   nullable: true
                 replicated:
                   type: object
@@ -3368,7 +3368,7 @@ spec:
                       description: Reject a size of 1.
                     targetSizeRatio:
                       type: number
-                      description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                      description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                       minimum: 0
                     replicasPerFailureDomain:
                       type: integer
@@ -3376,10 +3376,10 @@ spec:
                       minimum: 1
                     subFailureDomain:
                       type: string
-                      description: Failure domain for the replicas within one failure domain. Defaults to host.
+                      description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                     hybridStorage:
                       type: object
-                      description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                      description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                       nullable: true
                       required:
                         - primaryDeviceClass
@@ -3438,7 +3438,7 @@ spec:
                       minimum: 1
                 compressionMode:
                   type: string
-                  description: Deprecated; use the parameter compression_mode instead.
+                  description: Deprecated; use the parameter `compression_mode` instead.
                   nullable: true
                   enum:
                     - none
@@ -3448,13 +3448,13 @@ spec:
                     - ""
                 parameters:
                   type: object
-                  description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                  description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                   nullable: true
                   additionalProperties:
                     type: string
                 quotas:
                   type: object
-                  description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                  description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                   nullable: true
                   properties:
                     maxBytes:
@@ -3486,14 +3486,14 @@ spec:
                       description: Mirror the pool to another cluster.
                     mode:
                       type: string
-                      description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                      description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                       enum:
                         - pool
                         - image
                         - init-only
                     peers:
                       type: object
-                      description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                      description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                       nullable: true
                       properties:
                         secretNames:
@@ -3503,7 +3503,7 @@ spec:
                             type: string
                     snapshotSchedules:
                       type: array
-                      description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                      description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                       items:
                         type: object
                         properties:
@@ -3696,7 +3696,7 @@ spec:
                       message: name cannot be changed
                 clusterID:
                   type: string
-                  description: ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.
+                  description: ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to an ID derived from its names.
                   minLength: 1
                   maxLength: 36
                   x-kubernetes-validations:
@@ -3711,7 +3711,7 @@ spec:
                   properties:
                     mode:
                       type: string
-                      description: "What to mirror: every image (pool) or only selected images (image)."
+                      description: What to mirror. `pool` mirrors every image, and `image` mirrors only selected images.
                       enum:
                         - ""
                         - pool
@@ -3721,7 +3721,7 @@ spec:
                       description: Name of the RADOS namespace in the other cluster. Defaults to the same name; `<implicit>` is the default namespace. Needs Ceph 20.
                     snapshotSchedules:
                       type: array
-                      description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                      description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                       items:
                         type: object
                         properties:
@@ -3804,7 +3804,7 @@ spec:
                   properties:
                     clusterID:
                       type: string
-                      description: ID of the RADOS namespace for the clusterID of StorageClasses.
+                      description: ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`.
               x-kubernetes-preserve-unknown-fields: true
 ---
 apiVersion: apiextensions.k8s.io/v1
@@ -3879,13 +3879,13 @@ spec:
                   properties:
                     name:
                       type: string
-                      description: Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.
+                      description: Name of the pool. The operator prefixes it with the file system's name unless `preservePoolNames` is set.
                     failureDomain:
                       type: string
-                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                     crushRoot:
                       type: string
-                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                       nullable: true
                     deviceClass:
                       type: string
@@ -3893,7 +3893,7 @@ spec:
                       nullable: true
                     enableCrushUpdates:
                       type: boolean
-                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                       nullable: true
                     replicated:
                       type: object
@@ -3910,7 +3910,7 @@ spec:
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -3918,10 +3918,10 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within one failure domain. Defaults to host.
+                          description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                         hybridStorage:
                           type: object
-                          description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                          description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -3980,7 +3980,7 @@ spec:
                           minimum: 1
                     compressionMode:
                       type: string
-                      description: Deprecated; use the parameter compression_mode instead.
+                      description: Deprecated; use the parameter `compression_mode` instead.
                       nullable: true
                       enum:
                         - none
@@ -3990,13 +3990,13 @@ spec:
                         - ""
                     parameters:
                       type: object
-                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                       nullable: true
                       additionalProperties:
                         type: string
                     quotas:
                       type: object
-                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                       nullable: true
                       properties:
                         maxBytes:
@@ -4015,7 +4015,7 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "No effect: these pools always have the application cephfs."
+                      description: "No effect: these pools always have the application `cephfs`."
                     enableRBDStats:
                       type: boolean
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -4028,14 +4028,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -4045,7 +4045,7 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                           items:
                             type: object
                             properties:
@@ -4079,20 +4079,20 @@ spec:
                               description: No effect; accepted for compatibility with Rook.
                 dataPools:
                   type: array
-                  description: The data pools. Files go to the first one unless their directory's layout names another. Pools can be added, but not removed.
+                  description: The data pools. Files are stored in the first pool, unless the layout of their directory specifies another pool. Pools can be added, but not removed.
                   nullable: true
                   items:
                     type: object
                     properties:
                       name:
                         type: string
-                        description: Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.
+                        description: Name of the pool. The operator prefixes it with the file system's name unless `preservePoolNames` is set.
                       failureDomain:
                         type: string
-                        description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                        description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                       crushRoot:
                         type: string
-                        description: CRUSH root of the pool. Defaults to the CephCluster's.
+                        description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                         nullable: true
                       deviceClass:
                         type: string
@@ -4100,7 +4100,7 @@ spec:
                         nullable: true
                       enableCrushUpdates:
                         type: boolean
-                        description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                        description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                         nullable: true
                       replicated:
                         type: object
@@ -4117,7 +4117,7 @@ spec:
                             description: Reject a size of 1.
                           targetSizeRatio:
                             type: number
-                            description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                            description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                             minimum: 0
                           replicasPerFailureDomain:
                             type: integer
@@ -4125,10 +4125,10 @@ spec:
                             minimum: 1
                           subFailureDomain:
                             type: string
-                            description: Failure domain for the replicas within one failure domain. Defaults to host.
+                            description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                           hybridStorage:
                             type: object
-                            description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                            description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                             nullable: true
                             required:
                               - primaryDeviceClass
@@ -4187,7 +4187,7 @@ spec:
                             minimum: 1
                       compressionMode:
                         type: string
-                        description: Deprecated; use the parameter compression_mode instead.
+                        description: Deprecated; use the parameter `compression_mode` instead.
                         nullable: true
                         enum:
                           - none
@@ -4197,13 +4197,13 @@ spec:
                           - ""
                       parameters:
                         type: object
-                        description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                        description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                         nullable: true
                         additionalProperties:
                           type: string
                       quotas:
                         type: object
-                        description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                        description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                         nullable: true
                         properties:
                           maxBytes:
@@ -4222,7 +4222,7 @@ spec:
                             minimum: 0
                       application:
                         type: string
-                        description: "No effect: these pools always have the application cephfs."
+                        description: "No effect: these pools always have the application `cephfs`."
                       enableRBDStats:
                         type: boolean
                         description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -4235,14 +4235,14 @@ spec:
                             description: Mirror the pool to another cluster.
                           mode:
                             type: string
-                            description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                            description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                             enum:
                               - pool
                               - image
                               - init-only
                           peers:
                             type: object
-                            description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                            description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                             nullable: true
                             properties:
                               secretNames:
@@ -4252,7 +4252,7 @@ spec:
                                   type: string
                           snapshotSchedules:
                             type: array
-                            description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                            description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                             items:
                               type: object
                               properties:
@@ -4301,13 +4301,13 @@ spec:
                       description: Run a standby-replay MDS for each rank, for faster failover.
                     cacheMemoryLimitFactor:
                       type: number
-                      description: Ratio of the memory limit that the MDS cache may use. Defaults to 0.5.
+                      description: Fraction of the memory limit that the MDS cache may use. Defaults to 0.5.
                       nullable: true
                       minimum: 0
                       maximum: 1
                     cacheMemoryRequestFactor:
                       type: number
-                      description: Ratio of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.
+                      description: Fraction of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.
                       nullable: true
                       minimum: 0
                       maximum: 1
@@ -5010,7 +5010,7 @@ spec:
                   description: Deleting the CephFilesystem removes only its MDSs; the file system is kept in Ceph.
                 preservePoolsOnDelete:
                   type: boolean
-                  description: Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system.
+                  description: Deleting the CephFilesystem keeps its pools. Ceph refuses to use these pools for a new file system.
                 mirroring:
                   type: object
                   description: Mirroring to another Ceph cluster.
@@ -5021,7 +5021,7 @@ spec:
                       description: Mirror the file system to another cluster.
                     peers:
                       type: object
-                      description: The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.
+                      description: The peer to which snapshots are copied. If you remove the peer here, it remains a peer in Ceph.
                       nullable: true
                       properties:
                         secretNames:
@@ -5031,7 +5031,7 @@ spec:
                             type: string
                     snapshotSchedules:
                       type: array
-                      description: Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.
+                      description: Snapshot schedules. If you list a directory here, the operator removes its other schedules. Directories that you do not list keep their schedules.
                       items:
                         type: object
                         properties:
@@ -5046,7 +5046,7 @@ spec:
                             description: Start of the schedule, such as `11:55` or `2030-01-31T11:55:00`; in UTC unless it names a zone.
                     snapshotRetention:
                       type: array
-                      description: Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.
+                      description: Retention of scheduled snapshots. Directories and periods that you do not list keep their current retention.
                       items:
                         type: object
                         properties:
@@ -5238,7 +5238,7 @@ spec:
                       message: name cannot be changed
                 clusterID:
                   type: string
-                  description: ID of the group for the clusterID of StorageClasses. Defaults to an ID derived from its names.
+                  description: ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to an ID derived from its names.
                   minLength: 1
                   maxLength: 36
                   x-kubernetes-validations:
@@ -5346,7 +5346,7 @@ spec:
                   properties:
                     clusterID:
                       type: string
-                      description: ID of the group for the clusterID of StorageClasses.
+                      description: ID by which StorageClasses refer to the group, in their parameter `clusterID`.
                     pinning:
                       type: string
                       description: MDS pinning of the group, such as `distributed=1`.
@@ -5430,10 +5430,10 @@ spec:
                   properties:
                     failureDomain:
                       type: string
-                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                     crushRoot:
                       type: string
-                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                       nullable: true
                     deviceClass:
                       type: string
@@ -5441,7 +5441,7 @@ spec:
                       nullable: true
                     enableCrushUpdates:
                       type: boolean
-                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                       nullable: true
                     replicated:
                       type: object
@@ -5458,7 +5458,7 @@ spec:
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -5466,10 +5466,10 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within one failure domain. Defaults to host.
+                          description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                         hybridStorage:
                           type: object
-                          description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                          description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -5528,7 +5528,7 @@ spec:
                           minimum: 1
                     compressionMode:
                       type: string
-                      description: Deprecated; use the parameter compression_mode instead.
+                      description: Deprecated; use the parameter `compression_mode` instead.
                       nullable: true
                       enum:
                         - none
@@ -5538,13 +5538,13 @@ spec:
                         - ""
                     parameters:
                       type: object
-                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                       nullable: true
                       additionalProperties:
                         type: string
                     quotas:
                       type: object
-                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                       nullable: true
                       properties:
                         maxBytes:
@@ -5563,7 +5563,7 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "No effect: these pools always have the application rgw."
+                      description: "No effect: these pools always have the application `rgw`."
                     enableRBDStats:
                       type: boolean
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -5576,14 +5576,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -5593,7 +5593,7 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                           items:
                             type: object
                             properties:
@@ -5632,10 +5632,10 @@ spec:
                   properties:
                     failureDomain:
                       type: string
-                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                     crushRoot:
                       type: string
-                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                       nullable: true
                     deviceClass:
                       type: string
@@ -5643,7 +5643,7 @@ spec:
                       nullable: true
                     enableCrushUpdates:
                       type: boolean
-                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                       nullable: true
                     replicated:
                       type: object
@@ -5660,7 +5660,7 @@ spec:
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -5668,10 +5668,10 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within one failure domain. Defaults to host.
+                          description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                         hybridStorage:
                           type: object
-                          description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                          description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -5730,7 +5730,7 @@ spec:
                           minimum: 1
                     compressionMode:
                       type: string
-                      description: Deprecated; use the parameter compression_mode instead.
+                      description: Deprecated; use the parameter `compression_mode` instead.
                       nullable: true
                       enum:
                         - none
@@ -5740,13 +5740,13 @@ spec:
                         - ""
                     parameters:
                       type: object
-                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                       nullable: true
                       additionalProperties:
                         type: string
                     quotas:
                       type: object
-                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                       nullable: true
                       properties:
                         maxBytes:
@@ -5765,7 +5765,7 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "No effect: these pools always have the application rgw."
+                      description: "No effect: these pools always have the application `rgw`."
                     enableRBDStats:
                       type: boolean
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -5778,14 +5778,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -5795,7 +5795,7 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                           items:
                             type: object
                             properties:
@@ -5916,11 +5916,11 @@ spec:
                       maximum: 65535
                     sslCertificateRef:
                       type: string
-                      description: "Secret with the certificate: of type kubernetes.io/tls, or with key, certificate and chain as PEM in its key `cert`."
+                      description: Secret with the certificate. Either it has the type `kubernetes.io/tls`, or its entry `cert` contains the private key, the certificate and the chain in PEM format.
                       nullable: true
                     caBundleRef:
                       type: string
-                      description: Secret whose key `cabundle` has the CAs that the RGWs trust when they call other servers.
+                      description: Secret with the CA certificates that the RGWs trust when they call other servers. The certificates must be in its entry `cabundle`.
                       nullable: true
                     instances:
                       type: integer
@@ -6470,7 +6470,7 @@ spec:
                       nullable: true
                     disableMultisiteSyncTraffic:
                       type: boolean
-                      description: These RGWs only serve clients; those of another store replicate the zone.
+                      description: Use these RGWs only for clients. The RGWs of another store must then replicate the zone.
                     externalRgwEndpoints:
                       type: array
                       description: RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.
@@ -6492,7 +6492,7 @@ spec:
                         type: string
                     rgwConfigFromSecret:
                       type: object
-                      description: Like rgwConfig, with values from Secrets.
+                      description: Like `rgwConfig`, but the values come from Secrets.
                       nullable: true
                       additionalProperties:
                         type: object
@@ -6517,7 +6517,7 @@ spec:
                         type: string
                     additionalVolumeMounts:
                       type: array
-                      description: Volumes with files that options of the RGWs name.
+                      description: Additional volumes for the RGWs, with files that their options refer to.
                       items:
                         type: object
                         required:
@@ -6591,7 +6591,7 @@ spec:
                   properties:
                     enableAPIs:
                       type: array
-                      description: The APIs that the RGWs serve. Defaults to all. Users and claims require admin.
+                      description: The APIs that the RGWs serve. Defaults to all. CephObjectStoreUsers and bucket claims require the API `admin`.
                       nullable: true
                       items:
                         type: string
@@ -6611,11 +6611,11 @@ spec:
                       properties:
                         enabled:
                           type: boolean
-                          description: Deprecated; use enableAPIs instead.
+                          description: Deprecated; use `enableAPIs` instead.
                           nullable: true
                         authUseKeystone:
                           type: boolean
-                          description: Keystone checks the keys of S3 requests.
+                          description: Let Keystone check the keys of S3 requests.
                           nullable: true
                     swift:
                       type: object
@@ -6652,7 +6652,7 @@ spec:
                           description: URL of Keystone.
                         serviceUserSecretName:
                           type: string
-                          description: "Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …"
+                          description: Secret with the credentials that the RGWs use to call Keystone. Its entries are OpenStack variables, such as `OS_USERNAME` and `OS_PASSWORD`.
                         acceptedRoles:
                           type: array
                           description: Roles whose users may send requests.
@@ -6671,7 +6671,7 @@ spec:
                           nullable: true
                 zone:
                   type: object
-                  description: The multisite zone that the RGWs serve. The zone then has the pools.
+                  description: The multisite zone that the RGWs serve. The pools then belong to the CephObjectZone.
                   nullable: true
                   required:
                     - name
@@ -6872,7 +6872,7 @@ spec:
                   properties:
                     kms:
                       type: object
-                      description: The Vault with the keys that clients name in their requests (SSE-KMS).
+                      description: The Vault server with the keys that clients specify in their requests (SSE-KMS).
                       nullable: true
                       properties:
                         connectionDetails:
@@ -6995,7 +6995,7 @@ spec:
                         type: string
                 defaultRealm:
                   type: boolean
-                  description: Make the store's realm Ceph's default, which radosgw-admin uses without options.
+                  description: Make the store's realm the default realm in Ceph. `radosgw-admin` uses the default realm if you specify none.
             status:
               type: object
               description: Observed state of the object store. Only the operator writes it.
@@ -7162,7 +7162,7 @@ spec:
                   pattern: ^[a-zA-Z0-9 ._-]+$
                 accountID:
                   type: string
-                  description: "Id of the account: RGW and 17 digits. By default, it follows from the UID of the object."
+                  description: "ID of the account: `RGW` followed by 17 digits. By default, the operator derives it from the UID of the object."
                   minLength: 20
                   maxLength: 20
                   x-kubernetes-validations:
@@ -7313,7 +7313,7 @@ spec:
                   description: Name of the CephObjectStore.
                 clusterNamespace:
                   type: string
-                  description: Namespace of the CephObjectStore, which must list this one in `allowUsersInNamespaces`.
+                  description: Namespace of the CephObjectStore. The store must list the user's namespace in `allowUsersInNamespaces`.
                 displayName:
                   type: string
                   description: Name under which RGW shows the user. Defaults to the name of the object.
@@ -7490,7 +7490,7 @@ spec:
                       pattern: ^[+-]?(\d+(\.\d*)?|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?(\d+(\.\d*)?|\.\d+))?$
                 opMask:
                   type: array
-                  description: Operations that the user may run. Defaults to all three; an empty list allows none.
+                  description: Operations that the user may run. By default, the user can read, write and delete. An empty list allows none.
                   minItems: 0
                   maxItems: 3
                   x-kubernetes-list-type: set
@@ -7502,7 +7502,7 @@ spec:
                       - delete
                 keys:
                   type: array
-                  description: All keys of the user, from Secrets in its namespace. By default, RGW generates one.
+                  description: All keys of the user, from Secrets in its namespace. By default, RGW generates one key.
                   items:
                     type: object
                     properties:
@@ -7540,13 +7540,13 @@ spec:
                             description: Whether the Secret or its key may be missing.
                 defaultPlacement:
                   type: string
-                  description: Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.
+                  description: Placement target for the user's new buckets. If you change it and do not set `defaultStorageClass`, the storage class is reset.
                   minLength: 1
                   maxLength: 2048
                   pattern: ^[a-zA-Z0-9._-]+$
                 defaultStorageClass:
                   type: string
-                  description: Storage class of that placement for the objects in the user's new buckets.
+                  description: Storage class, within `defaultPlacement`, for the objects in the user's new buckets.
                   minLength: 1
                   maxLength: 2048
                 secretTemplate:
@@ -7567,7 +7567,7 @@ spec:
                         type: string
                 accountRef:
                   type: object
-                  description: CephObjectStoreAccount in the same namespace to which a new user belongs.
+                  description: The CephObjectStoreAccount to which a new user belongs. It must be in the same namespace.
                   required:
                     - name
                   x-kubernetes-validations:
@@ -8256,7 +8256,7 @@ spec:
                       maxLength: 1572864
                     imagePullPolicy:
                       type: string
-                      description: Pull policy of the image. Defaults to the CephCluster's.
+                      description: Pull policy of the image. Defaults to the CephCluster's setting.
                       enum:
                         - IfNotPresent
                         - Always
@@ -8667,11 +8667,11 @@ spec:
               properties:
                 count:
                   type: integer
-                  description: Number of rbd-mirror daemons. They share the images among them.
+                  description: Number of rbd-mirror daemons. Each daemon copies a share of the images.
                   minimum: 1
                 peers:
                   type: object
-                  description: Deprecated; use mirroring.peers of a CephBlockPool. Removing a peer here leaves it a peer in Ceph.
+                  description: Deprecated; use `mirroring.peers` of a CephBlockPool. If you remove a peer here, it remains a peer in Ceph.
                   nullable: true
                   properties:
                     secretNames:
@@ -9939,7 +9939,7 @@ spec:
                   minimum: 1
                 group:
                   type: string
-                  description: Name of the group of gateways, which serve the same subsystems.
+                  description: Name of the gateway group. All gateways of a group serve the same subsystems.
                   minLength: 1
                   x-kubernetes-validations:
                     - rule: self == oldSelf
@@ -9950,7 +9950,7 @@ spec:
                   minLength: 1
                 image:
                   type: string
-                  description: Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.
+                  description: Image of the gateways. Defaults to Ceph's option `mgr/cephadm/container_image_nvmeof`.
                   minLength: 1
                   maxLength: 1024
                 configMapRef:
@@ -10695,7 +10695,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share."
+          description: "A realm of RGW: a set of users and buckets that the zones of several Ceph clusters can share."
           required:
             - metadata
           properties:
@@ -10722,7 +10722,7 @@ spec:
                       pattern: ^https*://
                 defaultRealm:
                   type: boolean
-                  description: Make this the realm that radosgw-admin uses without `--rgw-realm`.
+                  description: Make this realm the default. `radosgw-admin` uses the default realm if you omit `--rgw-realm`.
             status:
               type: object
               description: Observed state of the realm. Only the operator writes it.
@@ -10933,7 +10933,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects."
+          description: "A zone of RGW: the pools in which one Ceph cluster stores its copy of a zonegroup's objects."
           required:
             - metadata
             - spec
@@ -10962,10 +10962,10 @@ spec:
                   properties:
                     failureDomain:
                       type: string
-                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                     crushRoot:
                       type: string
-                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                       nullable: true
                     deviceClass:
                       type: string
@@ -10973,7 +10973,7 @@ spec:
                       nullable: true
                     enableCrushUpdates:
                       type: boolean
-                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                       nullable: true
                     replicated:
                       type: object
@@ -10990,7 +10990,7 @@ spec:
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -10998,10 +10998,10 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within one failure domain. Defaults to host.
+                          description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                         hybridStorage:
                           type: object
-                          description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                          description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -11060,7 +11060,7 @@ spec:
                           minimum: 1
                     compressionMode:
                       type: string
-                      description: Deprecated; use the parameter compression_mode instead.
+                      description: Deprecated; use the parameter `compression_mode` instead.
                       nullable: true
                       enum:
                         - none
@@ -11070,13 +11070,13 @@ spec:
                         - ""
                     parameters:
                       type: object
-                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                       nullable: true
                       additionalProperties:
                         type: string
                     quotas:
                       type: object
-                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                       nullable: true
                       properties:
                         maxBytes:
@@ -11095,7 +11095,7 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "No effect: these pools always have the application rgw."
+                      description: "No effect: these pools always have the application `rgw`."
                     enableRBDStats:
                       type: boolean
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -11108,14 +11108,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -11125,7 +11125,7 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                           items:
                             type: object
                             properties:
@@ -11164,10 +11164,10 @@ spec:
                   properties:
                     failureDomain:
                       type: string
-                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host."
+                      description: "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`."
                     crushRoot:
                       type: string
-                      description: CRUSH root of the pool. Defaults to the CephCluster's.
+                      description: CRUSH root of the pool. Defaults to the CephCluster's setting.
                       nullable: true
                     deviceClass:
                       type: string
@@ -11175,7 +11175,7 @@ spec:
                       nullable: true
                     enableCrushUpdates:
                       type: boolean
-                      description: Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.
+                      description: Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.
                       nullable: true
                     replicated:
                       type: object
@@ -11192,7 +11192,7 @@ spec:
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -11200,10 +11200,10 @@ spec:
                           minimum: 1
                         subFailureDomain:
                           type: string
-                          description: Failure domain for the replicas within one failure domain. Defaults to host.
+                          description: Failure domain for the replicas within one failure domain. Defaults to `host`.
                         hybridStorage:
                           type: object
-                          description: Store the first replica on a different device class than the others. It can share its failure domain with one of them.
+                          description: Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.
                           nullable: true
                           required:
                             - primaryDeviceClass
@@ -11262,7 +11262,7 @@ spec:
                           minimum: 1
                     compressionMode:
                       type: string
-                      description: Deprecated; use the parameter compression_mode instead.
+                      description: Deprecated; use the parameter `compression_mode` instead.
                       nullable: true
                       enum:
                         - none
@@ -11272,13 +11272,13 @@ spec:
                         - ""
                     parameters:
                       type: object
-                      description: Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.
+                      description: Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.
                       nullable: true
                       additionalProperties:
                         type: string
                     quotas:
                       type: object
-                      description: Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.
+                      description: Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.
                       nullable: true
                       properties:
                         maxBytes:
@@ -11297,7 +11297,7 @@ spec:
                           minimum: 0
                     application:
                       type: string
-                      description: "No effect: these pools always have the application rgw."
+                      description: "No effect: these pools always have the application `rgw`."
                     enableRBDStats:
                       type: boolean
                       description: "No effect: only the pool of a CephBlockPool contains RBD images."
@@ -11310,14 +11310,14 @@ spec:
                           description: Mirror the pool to another cluster.
                         mode:
                           type: string
-                          description: "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only)."
+                          description: What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.
                           enum:
                             - pool
                             - image
                             - init-only
                         peers:
                           type: object
-                          description: The peer clusters. Removing one here leaves it a peer in Ceph.
+                          description: The peer clusters. If you remove a peer here, it remains a peer in Ceph.
                           nullable: true
                           properties:
                             secretNames:
@@ -11327,7 +11327,7 @@ spec:
                                 type: string
                         snapshotSchedules:
                           type: array
-                          description: Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.
+                          description: Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.
                           items:
                             type: object
                             properties:
@@ -11571,10 +11571,10 @@ spec:
                   description: Text that each notification contains.
                 persistent:
                   type: boolean
-                  description: Queue notifications in Ceph and retry them. Otherwise an S3 request waits for one attempt.
+                  description: Queue notifications in Ceph and retry them. Otherwise, RGW tries to deliver each notification once, and the S3 request waits for that attempt.
                 endpoint:
                   type: object
-                  description: "The destination: exactly one of its fields."
+                  description: The destination of the notifications. Set exactly one of its fields.
                   properties:
                     http:
                       type: object
@@ -11800,7 +11800,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.
+          description: A rule that sends bucket events to a CephBucketTopic. It applies to the ObjectBucketClaims that have its label.
           required:
             - metadata
             - spec
@@ -11825,12 +11825,12 @@ spec:
                   minLength: 1
                 events:
                   type: array
-                  description: The events to send, such as `s3:ObjectCreated:*`; RGW refuses one that it does not know. Defaults to each creation and removal.
+                  description: The events to send, such as `s3:ObjectCreated:*`; RGW refuses event types that it does not know. By default, RGW sends an event whenever an object is created or removed.
                   items:
                     type: string
                 filter:
                   type: object
-                  description: Send only events of objects that match all of these.
+                  description: Send events only for objects that match all of these filters.
                   properties:
                     keyFilters:
                       type: array
@@ -11996,7 +11996,7 @@ spec:
               properties:
                 deploymentStrategy:
                   type: string
-                  description: When the driver runs. Auto means while a CephObjectStore exists. Defaults to Never.
+                  description: When the driver runs. With `Auto`, it runs while a CephObjectStore exists. Defaults to `Never`.
                   enum:
                     - Never
                     - Auto
@@ -12598,7 +12598,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.
+          description: A request for a bucket. The operator writes the bucket's address to a ConfigMap and its keys to a Secret, both with the claim's name.
           required:
             - metadata
             - spec
@@ -12620,13 +12620,13 @@ spec:
                   description: StorageClass that names the object store.
                 bucketName:
                   type: string
-                  description: Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.
+                  description: Name of the bucket. The operator sets this field if it generates the name, or if the StorageClass specifies the name.
                 generateBucketName:
                   type: string
-                  description: Beginning of a generated name for the bucket.
+                  description: Prefix from which the operator generates the bucket's name.
                 additionalConfig:
                   type: object
-                  description: "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, `bucketObjectLock`, and for a new bucket `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed."
+                  description: "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the same applies to `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed."
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                 objectBucketName:
@@ -12749,7 +12749,7 @@ spec:
                   description: StorageClass of the claim.
                 reclaimPolicy:
                   type: string
-                  description: "Delete or Retain: what happens to the bucket when the claim is deleted."
+                  description: "`Delete` or `Retain`: what happens to the bucket when the claim is deleted."
                 claimRef:
                   type: object
                   description: The claim.

@@ -32,15 +32,15 @@ export const commands = {
     group: "Look at a cluster",
     summary: "show what is wrong with a cluster, and what to do",
     details:
-      "It changes nothing. It exits with 0 if there are at most warnings, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/operate/check.md.",
+      "It changes nothing. It exits with 0 if nothing is worse than a warning, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/operate/check.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
       all: {
         about: "show all problems, PVCs and bucket claims, even if they do not fit on the screen",
       },
-      watch: { short: "w", about: "look again until you stop it" },
-      wait: { about: "wait until there are at most warnings" },
+      watch: { short: "w", about: "repeat the check until you stop the command" },
+      wait: { about: "wait until nothing is worse than a warning" },
       "wait-for-rebalance": { about: "like --wait, and also wait until Ceph moves no data" },
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 10m" },
     },
@@ -58,8 +58,8 @@ export const commands = {
 
   disks: defineCommand({
     group: "Look at a cluster",
-    summary: "list the disks of OSDs, and why others are unused",
-    details: "It exits with 2 if Ceph does not answer, and then lists what Kubernetes knows.",
+    summary: "list the OSDs' disks, and say why others are unused",
+    details: "If Ceph does not answer, it lists what Kubernetes knows, and exits with 2.",
     flags: {
       ...listFlags,
       node: { value: "NAME", repeats: true, about: "list only the disks of this node" },
@@ -74,7 +74,7 @@ export const commands = {
 
   capacity: defineCommand({
     group: "Look at a cluster",
-    summary: "estimate the free space, and what a lost disk would do",
+    summary: "estimate the free space, and the effect of a lost disk",
     details:
       "It changes nothing. It exits with 0 whatever the estimates say, and with 1 if Ceph does not answer. See docs/disks/capacity.md.",
     flags: {
@@ -97,7 +97,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "list the PVCs with their images and subvolumes",
     details:
-      "It also lists those to which no PersistentVolume refers. It exits with 2 if a pool or file system does not answer, if the time for --usage is up, or if counters or Pods are missing for --io.",
+      "It also lists the images and subvolumes that no PersistentVolume refers to. It exits with 2 if a pool or file system does not answer, if --usage reaches its timeout, or if --io cannot find some counters or Pods.",
     flags: {
       ...listFlags,
       usage: { about: "measure what each volume, its snapshots and the trash use" },
@@ -108,7 +108,7 @@ export const commands = {
       ["volumes", "see which node uses which volume"],
       ["volumes --usage", "find the volumes that use most space"],
       ["volumes --io", "find the busiest PVCs, and their Pods"],
-      ["volumes -o wide", "with pools and whole names, as rbd takes them"],
+      ["volumes -o wide", "also show the pools and the full names that rbd needs"],
     ],
     run: async ({ flags }, io) => (await import("./volumes/run.ts")).runVolumes(flags, io),
   }),
@@ -117,15 +117,17 @@ export const commands = {
     group: "Look at a cluster",
     summary: "test the nodes, the network and the volumes",
     details:
-      "It starts Pods and creates PVCs, asks before it does, and removes them again. It also works before an installation, and under Rook. It exits with 0 if there are at most warnings, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/slow.md.",
+      "After you confirm, it starts Pods and creates PVCs. It removes them at the end. It also works before an installation, and under Rook. It exits with 0 if nothing is worse than a warning, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/slow.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
       node: { value: "NAME", repeats: true, about: "test only this node" },
       class: { value: "NAME", repeats: true, about: "test only this StorageClass" },
       "no-volumes": { about: "create no PVC; test only the nodes and the network" },
-      speed: { about: "also measure each class of volumes, which loads the cluster" },
-      peers: { value: "N", about: "how many other nodes each node calls; default: 4" },
+      speed: {
+        about: "also measure the speed of each StorageClass; this puts load on the cluster",
+      },
+      peers: { value: "N", about: "how many other nodes each node connects to; default: 4" },
       mounts: { value: "N", about: "how many nodes mount a volume of each driver; default: 6" },
       image: { value: "IMAGE", about: "an image with python3 for the Pods; default: Ceph's" },
       "data-dir": {
@@ -134,7 +136,7 @@ export const commands = {
       },
       timeout: { value: "TIME", about: "how long each step may take; default: 2m" },
       strict: { about: "also exit with 2 after a warning, or if something was not checked" },
-      clean: { about: "only remove what killed runs have left" },
+      clean: { about: "only remove the objects that interrupted runs have left behind" },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
     },
@@ -150,7 +152,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "write an archive for a bug report, without secrets",
     details:
-      "It has versions, objects, events, logs and Ceph's state, and lists the parts that were unavailable. The command changes nothing.",
+      "The archive contains versions, objects, events, logs and Ceph's state. It lists the parts that were unavailable. The command changes nothing.",
     flags: {
       write: {
         value: "FILE",
@@ -158,7 +160,8 @@ export const commands = {
       },
       "log-lines": {
         value: "N",
-        about: "the newest lines of each log, or 0 for no logs; default: 2000",
+        about:
+          "how many of the newest lines of each log to include, or 0 for no logs; default: 2000",
       },
       ...clusterFlags,
     },
@@ -173,7 +176,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "run ceph, rbd, rados or radosgw-admin without a toolbox",
     details:
-      "The program runs as the admin in a mon's Pod, and gets all arguments after its name; its exit code is that of this command. Files are those of the Pod: name \"-\" for standard input or output. It shares the mon's memory, so use a toolbox for benchmarks and large images.",
+      "The program runs as the admin in a mon's Pod, and gets all arguments after its name. This command exits with the program's exit code. File names refer to files in the Pod: name \"-\" for standard input or output. The program shares the mon's memory, so use a toolbox for benchmarks and large images.",
     flags: clusterFlags,
     operands: "PROGRAM [ARGUMENT...]",
     passesOn: true,
@@ -183,7 +186,7 @@ export const commands = {
         "tools -n storage rbd ls images",
         "the images of a pool, in the cluster of the namespace storage",
       ],
-      ["tools ceph osd setcrushmap -i - <crush.bin", "give Ceph a file of this machine"],
+      ["tools ceph osd setcrushmap -i - <crush.bin", "pass a local file to Ceph"],
     ],
     run: async ({ flags, operands }, io) =>
       (await import("./tools/run.ts")).runTool(flags, operands, io),
@@ -198,7 +201,7 @@ export const commands = {
       image: {
         value: "IMAGE",
         about:
-          "the operator's image; default: that of the release. A build from a clone needs it, except with --crds",
+          "the operator's image; default: the image of this version. If you built the CLI from a clone, this flag is required, except with --crds",
       },
       ...namespaceFlag("the operator's namespace; default: rook-ceph"),
       crds: { about: "print only the CRDs" },
@@ -210,7 +213,7 @@ export const commands = {
       },
       "no-protection": {
         about:
-          "leave out the policy that keeps the namespace and the CRDs while a CephCluster exists",
+          "leave out the policy that blocks the deletion of the namespace and the CRDs while a CephCluster exists",
       },
     },
     examples: [
@@ -228,29 +231,30 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks objects and values of the chart in files; see docs/install/check-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks files that contain objects or Helm values; see docs/install/check-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
     flags: {
       filename: {
         short: "f",
         value: "PATH",
         repeats: true,
-        about: "check the manifests in these files and directories; - is the input",
+        about: "check the manifests in these files and directories; - means standard input",
       },
       exclude: {
         value: "PATTERN",
         repeats: true,
-        about: "skip the files and directories whose paths end like this; it may have * and **",
+        about:
+          "skip the files and directories whose paths end with this pattern; it can contain * and **",
       },
       operator: {
         value: "NAME",
         choices: ["jackdaw", "rook"],
-        about: "judge for jackdaw or for rook; default: jackdaw",
+        about: "the operator to check for: jackdaw or rook; default: jackdaw",
       },
       strict: { about: "fail on warnings, too" },
       output: {
         ...outputFlag.output,
         choices: ["text", "json", "github"],
-        about: "text, json, or with -f github for annotations; default: text",
+        about: "text, json, or github, which prints annotations and needs -f; default: text",
       },
       ...namespaceFlag("the namespace in which you will install the operator; default: rook-ceph"),
       ...kubeFlags,
@@ -261,7 +265,7 @@ export const commands = {
       ["check -f . --strict", "in the CI of a repository; needs no cluster"],
       [
         "check -f . --operator rook --exclude archive",
-        "the same for a cluster that Rook runs, without one directory",
+        "check the files of a cluster that Rook runs, and skip one directory",
       ],
     ],
     run: async ({ flags, operands }, io) =>
@@ -287,12 +291,12 @@ export const commands = {
 
   shutdown: defineCommand({
     group: "Install and run",
-    summary: "unmount all volumes, so that all nodes may go off",
+    summary: "unmount all volumes, so that you can power off all nodes",
     details:
-      "It works on all CephClusters, and asks before it changes anything. It cordons the nodes, evicts the Pods with volumes of Ceph, and sets noout. It exits with 0 when the nodes may go off, with 2 if volumes may still be mounted or a power-off would destroy one, and with 1 if it refuses or fails. See docs/operate/shutdown.md.",
+      "It works on all CephClusters, and asks before it changes anything. It cordons the nodes, evicts the Pods that use Ceph volumes, and sets Ceph's noout flag. It exits with 0 when you can power off the nodes. It exits with 2 if volumes might still be mounted, or if a power-off would destroy a volume. It exits with 1 if it refuses or fails. See docs/operate/shutdown.md.",
     flags: {
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 5m" },
-      force: { about: "also end Pods without a controller, which do not come back" },
+      force: { about: "also delete Pods that have no controller; these Pods do not come back" },
       "ignore-budgets": {
         about: "delete the Pods whose PodDisruptionBudget refuses their eviction",
       },
@@ -311,10 +315,10 @@ export const commands = {
     group: "Install and run",
     summary: "undo a shutdown when the nodes are on again",
     details:
-      "It uncordons the nodes that the shutdown has cordoned, waits for Ceph, and removes noout. Without a shutdown it does nothing. It exits with 2 if the time is up.",
+      "It uncordons the nodes that the shutdown has cordoned, waits for Ceph, and removes Ceph's noout flag. If the cluster is not shut down, it does nothing. It exits with 2 after the timeout.",
     flags: {
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 30m" },
-      force: { about: "do not wait for Ceph, as when a node will not come back" },
+      force: { about: "do not wait for Ceph, for example if a node will not come back" },
       ...kubeFlags,
     },
     examples: [["start", "after the power is back, or in a script at each boot"]],
@@ -368,27 +372,30 @@ export const commands = {
 
   "export-external": defineCommand({
     group: "Install and run",
-    summary: "let another Kubernetes use a Ceph cluster",
+    summary: "let another Kubernetes cluster use a Ceph cluster",
     details:
-      "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes. These contain keys. The users get access only to what --pools and --filesystem list, so give at least one of them.",
+      "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes cluster. These objects contain secret keys. The users get access only to what --pools and --filesystem list, so give at least one of them.",
     flags: {
       ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
       name: {
         value: "NAME",
         about:
-          "ends the users' names; give each Kubernetes cluster its own; default: that namespace",
+          "the suffix of the users' names; use a different suffix for each Kubernetes cluster; default: the value of --namespace",
       },
       pools: { value: "A,B", about: "the pools for block volumes, or '*' for all; default: none" },
       filesystem: {
         value: "NAME",
         about:
-          "the file system for shared volumes, which gets the subvolume group csi, or '*' for all; default: none",
+          "the file system for shared volumes, or '*' for all; the command creates the subvolume group csi in it; default: none",
       },
-      "storage-classes": { about: "also print a StorageClass for each of these" },
-      force: { about: "let existing users lose a pool or file system that may have volumes" },
+      "storage-classes": { about: "also print a StorageClass for each pool and file system" },
+      force: {
+        about:
+          "remove existing users' access to a pool or file system, even if it might have volumes",
+      },
       "operator-namespace": {
         value: "NAME",
-        about: "the operator's namespace in the other Kubernetes; default: rook-ceph",
+        about: "the operator's namespace in the other Kubernetes cluster; default: rook-ceph",
       },
       "from-namespace": {
         value: "NAME",
@@ -416,7 +423,7 @@ export const commands = {
     group: "Install and run",
     summary: "print the script that completes commands and flags",
     details:
-      "The script for zsh needs compinit. For kubectl's plugin, the command prints what lets kubectl complete it, in any shell.",
+      "The script for zsh needs compinit. If you run the command as a kubectl plugin, it prints a script that sets up kubectl's completion for the plugin, in any shell.",
     operands: "bash|zsh",
     examples: [
       ["completion bash >>~/.bashrc", "complete in every new bash"],
@@ -441,12 +448,12 @@ export const commands = {
     group: "Repair",
     summary: "save what a recovery needs in one encrypted file",
     details:
-      "The file has keys, passphrases of disks, settings, Ceph's objects and PersistentVolumes, but not the data in Ceph. It is encrypted with age. See docs/operate/back-up.md.",
+      "The file contains keys, disk passphrases, settings, Ceph's custom resources and PersistentVolumes. It does not contain the data in Ceph. The file is encrypted in the format of the tool age. See docs/operate/back-up.md.",
     flags: {
       to: {
         value: "KEY",
         repeats: true,
-        about: "a public key whose private key opens the file; give it once for each",
+        about: "a public key whose private key opens the file; repeat the flag for each key",
       },
       file: {
         short: "f",
@@ -470,12 +477,12 @@ export const commands = {
     group: "Repair",
     summary: "bring back a cluster after a disaster",
     details:
-      "It cancels a pending deletion of a cluster or of its objects, and helps a cluster that has lost Kubernetes, its quorum, its Secret or its mon stores. It asks before it changes anything. It exits with 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
+      "It cancels a pending deletion of a cluster or of its objects. It also restores a Ceph cluster that has lost its Kubernetes cluster, its quorum, its Secret or its mon stores. It asks before it changes anything. It exits with 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: {
         value: "FSID",
-        about: "the cluster to bring back, if the nodes have data of several",
+        about: "the cluster to bring back, if the nodes have data of several clusters",
       },
       without: {
         value: "A,B",
@@ -485,11 +492,11 @@ export const commands = {
       trust: {
         value: "mon.ID",
         about:
-          "use this store although no OSD can be compared with it, or one in --without has a newer map; OSDs delete the pools that are missing from it",
+          "use this mon store even if no OSD can be compared with it, or if an OSD in --without has a newer map; the OSDs then delete all pools that are missing from this store",
       },
       abandon: {
         value: "FSID",
-        about: "replace this new cluster although it has OSDs; their data is given up",
+        about: "replace this new cluster although it has OSDs; you lose their data",
       },
       "first-pool": {
         value: "FS=POOL",
@@ -505,11 +512,12 @@ export const commands = {
         value: "FS",
         repeats: true,
         about:
-          "this file system had only one rank in the end, although a backup or its status shows more",
+          "confirm that this file system last had only one rank, although a backup or its status shows more",
       },
       from: {
         value: "FILE",
-        about: "a backup, for what neither the disks nor Kubernetes have any more",
+        about:
+          "a backup file, from which to restore what is no longer on the disks or in Kubernetes",
       },
       key: { value: "FILE", about: "the file with the private key for that backup" },
       ...kubeFlags,
@@ -519,7 +527,7 @@ export const commands = {
       },
       timeout: {
         value: "DURATION",
-        about: "how long it watches the daemons start in the end; default: 10m",
+        about: "how long to wait at the end for the daemons to start; default: 10m",
       },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
@@ -539,7 +547,7 @@ export const commands = {
     group: "Repair",
     summary: "print the PersistentVolumes that Kubernetes has lost",
     details:
-      "It changes nothing. Each has the policy Retain, and is reserved for its previous PVC; apply them before the PVCs. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
+      "It changes nothing. Each PersistentVolume has the reclaim policy Retain, and is reserved for its previous PVC. Apply the PersistentVolumes before the PVCs. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
     flags: {
       ...clusterFlags,
       claim: {
@@ -547,7 +555,11 @@ export const commands = {
         repeats: true,
         about: "the PVC of an image or subvolume",
       },
-      class: { value: "VOLUME=CLASS", repeats: true, about: "its StorageClass, if several fit" },
+      class: {
+        value: "VOLUME=CLASS",
+        repeats: true,
+        about: "the volume's StorageClass, if several classes match",
+      },
       mode: {
         value: "VOLUME=MODE",
         repeats: true,
@@ -556,7 +568,7 @@ export const commands = {
       access: {
         value: "VOLUME=MODES",
         repeats: true,
-        about: "its accessModes, such as ReadWriteMany",
+        about: "the volume's accessModes, such as ReadWriteMany",
       },
     },
     examples: [
@@ -626,7 +638,7 @@ export const commands = {
       timeout: {
         value: "TIME",
         about:
-          "the time that --once allows for each part; default: any, while the part makes progress",
+          "the time that --once allows for each part of the demo; default: no limit while the part makes progress",
       },
     },
     examples: [

@@ -26,37 +26,38 @@ export const catalog = {
     },
     HealthOutdated: {
       meaning:
-        "The operator's last look at an external cluster is 15 minutes overdue, so nothing shows how that cluster is now. This is a fault under Rook, and a warning if the command finds no operator.",
+        "The operator's check of an external cluster is 15 minutes overdue, so the current state of that cluster is unknown. If Rook is the operator, this is a fault. If the command finds no operator, it is a warning.",
       remedy: "Run `ceph status` on the provider, and read the operator's log.",
     },
     OperatorDown: {
       meaning:
-        "The operator does not run, or does not renew its Lease. Ceph keeps running, but nothing is repaired, and the status of every object is stale. While Kubernetes replaces its Pod without an error, this is progress for 5 minutes.",
-      remedy: "Repair or start its Deployment.",
+        "The operator does not run, or does not renew its Lease. Ceph keeps running, but nothing is repaired, and the status of every object is stale. If Kubernetes is replacing the operator's Pod and reports no error, the severity is `PROGRESS` for the first 5 minutes.",
+      remedy: "Repair or start the operator's Deployment.",
     },
     OperatorCutOff: {
       meaning:
-        "Ceph does not answer the operator: the mons have had a quorum for 5 minutes without an answer to Rook, or an external cluster gives none.",
+        "Ceph does not answer the operator. Either the mons have had a quorum for 5 minutes and Rook still gets no answer, or an external cluster does not answer.",
       remedy: "Check the network path from the operator's Pod to the mons, on ports 3300 and 6789.",
     },
     OperatorFailing: {
       meaning:
-        "Rook has logged the same error for 3 minutes, or has given up a mgr module or the ServiceMonitor, and no status shows it. This is a warning.",
+        "Rook has an error that no status shows. Either Rook has logged the same error for 3 minutes, or it has stopped trying to set up a mgr module or the ServiceMonitor. This is a warning.",
       remedy: "Read the error, and the operator's log around it.",
     },
     ClusterUnattended: {
       meaning:
-        "Rook runs, but its check of this cluster is 15 minutes overdue. An operator in another namespace may watch only its own.",
+        "Rook runs, but its check of this cluster is 15 minutes overdue. If the operator runs in another namespace, it might be watching only that namespace.",
       remedy: "Check `ROOK_CURRENT_NAMESPACE_ONLY`, or restart the operator.",
     },
     UpdateUnfinished: {
       meaning:
-        "Rook has left daemons on another version of itself or of Ceph for 15 minutes. The details have the taints of their nodes, and Rook's reason. Under Jackdaw, daemons still wait for the image that the mons have; that is progress for 15 minutes.",
+        "If Rook is the operator, some daemons have remained on a different version of Rook or Ceph for 15 minutes. The command shows the taints of their nodes, and the reason that Rook gives. If Jackdaw is the operator, some daemons do not run the same image as the mons yet. In that case, the severity is `PROGRESS` for the first 15 minutes.",
       remedy: "Under Rook, remove the obstacle, and restart the operator. Under Jackdaw, wait.",
     },
     Recovering: {
       meaning: "`jackdaw recover` has begun a recovery, and has stopped daemons for it.",
-      remedy: "Run [`jackdaw recover`](../recover/cluster.md) until it ends.",
+      remedy:
+        "Run [`jackdaw recover`](../recover/cluster.md) again until the recovery is complete.",
     },
     ShutDown: {
       meaning: "`jackdaw shutdown` has stopped the cluster.",
@@ -65,35 +66,37 @@ export const catalog = {
     NamespaceBeingDeleted: {
       meaning: "Kubernetes is deleting the cluster's namespace.",
       remedy:
-        "Follow the remedy before you do anything else, and see [A deleted namespace](../recover/cancel-a-deletion.md#a-deleted-namespace).",
+        "Before you do anything else, follow the remedy that `jackdaw status` prints. See also [A deleted namespace](../recover/cancel-a-deletion.md#a-deleted-namespace).",
     },
     StoppedByDeletion: {
       meaning:
-        "The CephCluster is being deleted, and Kubernetes has already deleted its daemons, although pools, other objects or volumes still need them. A deletion in the foreground does this, for example when Argo CD prunes the CephCluster.",
+        "The CephCluster is being deleted, and Kubernetes has already deleted its daemons, although pools, other objects or volumes still need them. This happens with foreground cascading deletion, for example when Argo CD prunes the CephCluster.",
       remedy: "If the deletion is a mistake, [cancel it](../recover/cancel-a-deletion.md).",
     },
     ClaimsBeingDeleted: {
-      meaning: "The PVCs of mons or OSDs are deleted, and only their Pods keep them.",
+      meaning:
+        "The PVCs of mons or OSDs are being deleted. They still exist only because Pods use them.",
       remedy: "Restart nothing until their volumes have the reclaim policy `Retain`.",
     },
   },
   Objects: {
     NotObserved: {
       meaning: "The operator has not seen the last change of an object yet.",
-      remedy: "Wait. If it lasts, check that the operator watches that namespace.",
+      remedy:
+        "Wait. If the problem persists, check that the operator watches the object's namespace.",
     },
     Progressing: {
-      meaning: "Rook works on an object. After 15 minutes without progress, this is a fault.",
+      meaning: "Rook is reconciling an object. After 15 minutes without progress, this is a fault.",
       remedy: "Read the message, and what Rook's log says about the object.",
     },
     ReconcileFailed: {
       meaning:
-        "Rook's last pass over an object has failed. The error is from the object's conditions or events, or else from the operator's log.",
-      remedy: "Correct what the error names. Rook tries again by itself.",
+        "Rook's last attempt to reconcile an object has failed. The command takes the error from the object's conditions or events. If they contain no error, it uses the operator's log.",
+      remedy: "Fix the cause that the error describes. Rook tries again by itself.",
     },
     ClassUnusable: {
       meaning:
-        "A bucket claim waits, because its StorageClass names a store that does not exist, or a provisioner that is not Rook's.",
+        "A bucket claim is not bound because of its StorageClass. Either the object store in the StorageClass does not exist, or the provisioner is not Rook's.",
       remedy: "Create the StorageClass again with the right values.",
     },
     AtRisk: {
@@ -102,7 +105,7 @@ export const catalog = {
     },
     Remark: {
       meaning: "An object is Ready, and its status has a remark. This is a note.",
-      remedy: "Nothing is necessary.",
+      remedy: "You do not need to do anything.",
     },
     CertificateExpired: {
       meaning:
@@ -112,18 +115,18 @@ export const catalog = {
     },
     CertificateExpiring: {
       meaning:
-        "The certificate of a store's RGWs has less than 14 days and less than a sixth of its life left. Once Jackdaw's operator warns of it, the code is `AtRisk`.",
+        "The certificate of a store's RGWs expires in less than 14 days, and less than a sixth of its lifetime is left. As soon as Jackdaw's operator warns about the certificate, the code changes to `AtRisk`.",
       remedy:
         "Renew the certificate. If cert-manager issues it, find out why the renewal has failed. If Rook is the operator, restart the RGWs afterwards.",
     },
     CertificateNotLoaded: {
       meaning:
-        "An RGW started before the certificate in its Secret was issued, so it probably serves the previous certificate. Rook does not restart it.",
+        "An RGW started before the certificate in its Secret was issued, so it probably serves the previous certificate. Rook does not restart the RGW.",
       remedy: "Restart the RGWs.",
     },
     MirroringUnwell: {
       meaning:
-        "Ceph reports that the mirroring of a pool or RADOS namespace is unhealthy, or Jackdaw has found a copy that is far older than its schedule, or an image that neither cluster copies. While images only sync, or no image is mirrored, this is a note.",
+        "The mirroring of a pool or RADOS namespace has one of these problems: Ceph reports it as unhealthy, the copy of an image is far behind its schedule, or neither cluster copies an image. The last two are Jackdaw's own checks. If images are only syncing, or if no image is mirrored, this is a note.",
       remedy:
         "Check the CephRBDMirror of the cluster that receives the images, and its connection to the source.",
     },
@@ -131,101 +134,102 @@ export const catalog = {
   "Nodes and Pods": {
     NodeNotReady: {
       meaning: "A node with daemons or volumes of the cluster is not ready.",
-      remedy: "Bring it back, or see [Dead nodes](../troubleshoot/dead-nodes.md).",
+      remedy: "Bring the node back, or see [Dead nodes](../troubleshoot/dead-nodes.md).",
     },
     NodeInMaintenance: {
       meaning:
-        "Evicted daemons wait for a cordoned node, which may be off. This is progress, or an outage if clients are stopped. It turns into the fault `DaemonDown` or `NodeNotReady` after `osdMaintenanceTimeout`, or if the node is lost before its daemons and volumes have left it.",
+        "Daemons were evicted from a cordoned node, and are waiting for it to return. The node might be powered off. The severity is `PROGRESS`, or `OUTAGE` if clients cannot read or write. The problem becomes the fault `DaemonDown` or `NodeNotReady` in two cases: `osdMaintenanceTimeout` has passed, or the node is lost before its daemons and volumes have left it.",
       remedy:
-        "Stop no other node, and uncordon this one when its maintenance is over. In an outage, bring it back now.",
+        "Stop no other node, and uncordon this one when its maintenance is over. If there is an outage, bring the node back now.",
     },
     NodeUnwell: {
       meaning:
-        "A node with Ceph daemons is short of disk space, memory or process IDs, or has no network. Or a node that has only agents and drivers has been lost for 10 minutes.",
+        "A node with Ceph daemons is low on disk space, memory or process IDs, or has no network. This code also appears if a node that runs only agents and drivers has been lost for 10 minutes.",
       remedy: "Repair the node before the kubelet evicts Pods.",
     },
     HostnameChanged: {
       meaning:
-        "A node's label `kubernetes.io/hostname` has changed. Its mons and OSDs still run, but select the previous value, so their next Pods will find no node.",
-      remedy: "Restore the label before you restart them.",
+        "A node's label `kubernetes.io/hostname` has changed. The node's mons and OSDs still run, but their node selectors have the previous value. After a restart, their Pods cannot be scheduled.",
+      remedy: "Restore the label before you restart these daemons.",
     },
     DaemonDown: {
       meaning:
-        "The Pod of a daemon cannot run, although its node does. The problem has the container's last errors, or the probe that restarts it. For a crash of Ceph, it has the assertion or the signal, and says whether an update came before.",
-      remedy: "Correct what the error names.",
+        "The Pod of a daemon cannot run, although its node is up. The command shows the container's last errors, or the failing probe that restarts the container. If the daemon has crashed, the command shows the assertion or the signal, and says whether the crash followed an update.",
+      remedy: "Fix the cause that the error describes.",
     },
     DaemonStarting: {
       meaning:
-        "The Pod of a daemon is not ready, and Kubernetes reports no error. A probe may fail in the first 90 s. After 15 minutes, this is a fault.",
-      remedy: "Wait, and then read the Pod's events and log.",
+        "The Pod of a daemon is not ready, and Kubernetes reports no error. A failing probe counts as normal in the first 90 s. After 15 minutes, this is a fault.",
+      remedy: "Wait. If the Pod does not become ready, read its events and its log.",
     },
     PodRestarting: {
       meaning:
-        "A Pod is ready, but has restarted 3 times, last within 30 minutes, or was OOMKilled within 3 days. This is a fault or an outage while Ceph waits for a daemon that keeps restarting.",
-      remedy: "Correct what has ended it.",
+        "A Pod is ready now, but it has been restarting. Either it has restarted 3 times, most recently in the last 30 minutes, or it was `OOMKilled` in the last 3 days. If Ceph is waiting for a daemon that keeps restarting, this is a fault or an outage.",
+      remedy: "Fix the cause of the restarts.",
     },
     PodEvicted: {
       meaning:
-        "A kubelet has evicted the Pod of a daemon within the last hour, because its node lacked memory or disk space. The daemon may run again.",
-      remedy: "Free resources on that node, and give the daemons requests and a priority class.",
+        "A kubelet has evicted the Pod of a daemon within the last hour, because its node lacked memory or disk space. The daemon might already be running again.",
+      remedy:
+        "Free resources on that node, and give the daemons resource requests and a priority class.",
     },
     PodFailing: {
       meaning:
-        "A Pod or Job of Ceph, Rook or the drivers that is not a daemon has been failing for 2 minutes, or has not been ready for 10 minutes. The command reports a failed Job, and an evicted Pod without a ready successor, for one day. If a standby provisioner cannot be scheduled, the severity is only `NOTE`.",
+        "A Pod or Job has been failing for 2 minutes, or has not been ready for 10 minutes. It belongs to Ceph, Rook or the drivers, but is not a Ceph daemon. The command reports a failed Job for one day. The same applies to an evicted Pod that no ready Pod has replaced. If a standby provisioner cannot be scheduled, the severity is only `NOTE`.",
       remedy:
-        "Correct what the error names. Delete an evicted Pod or a failed Job that you have dealt with.",
+        "Fix the cause that the error describes. Delete an evicted Pod or a failed Job that you have dealt with.",
     },
     PodsRefused: {
       meaning:
-        "Kubernetes refuses the Pods of a Deployment or a DaemonSet. For a driver, this is a fault.",
+        "Kubernetes refuses the Pods of a Deployment or a DaemonSet. If the Pods belong to a CSI driver, this is a fault.",
       remedy: "Correct the policy, quota or service account that the error names.",
     },
     RepeatedWarning: {
       meaning:
-        "Kubernetes keeps warning of a Pod that is ready, or Rook of an object that is Ready.",
-      remedy: "Correct what the event names.",
+        "A warning event keeps repeating, although its Pod or object is ready. Kubernetes sends such events for Pods, and Rook sends them for its objects.",
+      remedy: "Fix the cause that the event describes.",
     },
     DrainBlocked: {
       meaning:
-        "A PodDisruptionBudget keeps daemons on a cordoned node. The problem names the daemons that have exhausted the PodDisruptionBudget for 5 minutes.",
-      remedy: "Bring these daemons back, or follow the remedy to continue the drain.",
+        "A PodDisruptionBudget blocks the eviction of daemons from a cordoned node. If other daemons have used up the allowed disruptions for 5 minutes, the command lists those daemons.",
+      remedy: "Bring these daemons back, or continue the drain as `jackdaw status` describes.",
     },
   },
   Mons: {
     AdminKeyRefused: {
       meaning:
-        "The mons have a quorum, and refuse the admin key in the Secret `rook-ceph-mon`, as after a restore of etcd from before a rotation.",
+        "The mons have a quorum, but they refuse the admin key in the Secret `rook-ceph-mon`. This happens, for example, if you restore etcd from a backup that is older than the last key rotation.",
       remedy: "Run [`jackdaw recover`](../recover/cluster.md).",
     },
     NoQuorum: {
       meaning: "The mons have no quorum, so clients stop.",
       remedy:
-        "Bring mons back. If most are permanently lost, run [`jackdaw recover`](../recover/cluster.md).",
+        "Bring mons back. If most mons are permanently lost, run [`jackdaw recover`](../recover/cluster.md).",
     },
     CephUnreachable: {
       meaning:
-        "Most mons run, but Ceph has not answered the command within 7 s. For 30 s after the Pod of a mon was replaced, this is progress. The figures then are from the CephCluster's status. As the reason of an object, it is a fault once all of Ceph has been well for 2 minutes: the operator then cannot reach the OSDs or gateways.",
+        "Most mons run, but Ceph has not answered the command within 7 s. The command then takes its figures from the CephCluster's status. In the first 30 s after a mon's Pod was replaced, the severity is `PROGRESS`. An object can also have this code as the reason of its condition. If it still has this reason after all of Ceph has been healthy for 2 minutes, this is a fault: the operator cannot reach the OSDs or the gateways.",
       remedy: "Read the logs of the mons, and check the network between their nodes.",
     },
     MonsCutOff: {
       meaning:
-        "Mons have run for 5 minutes, and their logs show that they do not reach each other, or that requests do not reach them.",
+        "Mons have been running for 5 minutes, but their logs show a network problem. Either the mons cannot reach each other, or requests do not reach the mons.",
       remedy: "Check the firewalls, the Pod network and the MTU.",
     },
     MonsUnstable: {
       meaning:
-        "Mons get no answer from others that keep restarting or failing their probes. A probe uses no network, so the cause is in those mons or their nodes.",
-      remedy: "Read their logs, and check their use of the CPU, and their disks.",
+        "Some mons keep restarting or failing their probes, so the other mons get no answer from them. A probe does not use the network, so the cause is in the failing mons or on their nodes.",
+      remedy: "Read the logs of the failing mons. Check their CPU usage and their disks.",
     },
     MonHangs: {
       meaning: "A mon has not noticed that the quorum continues without it.",
-      remedy: "Check its use of the CPU, and its disk.",
+      remedy: "Check the mon's CPU usage and its disk.",
     },
     MonStoreOld: {
       meaning:
         "The only mon of a new cluster looks for other mons, because it has found the store of an earlier cluster.",
       remedy:
-        "Get that cluster back with [`jackdaw recover`](../recover/new-kubernetes.md). Empty the directory only if nobody needs its data.",
+        "Get the earlier cluster back with [`jackdaw recover`](../recover/new-kubernetes.md). Empty the mon's data directory only if nobody needs the data of the earlier cluster.",
     },
     MonServiceWrong: {
       meaning: "The Service of a mon is missing, or does not have the address of that mon.",
@@ -234,23 +238,23 @@ export const catalog = {
     },
     MonFamilyWrong: {
       meaning:
-        "Under Rook, mons do not answer, and the first address of their Pods is not of `network.ipFamily`.",
-      remedy: "Let the Pod network assign that family first.",
+        "Rook is the operator, and the mons do not answer. The first IP address of their Pods is not in the IP family that `network.ipFamily` specifies.",
+      remedy: "Configure the Pod network so that a Pod's first address is in that IP family.",
     },
     MonAddressesChanged: {
-      meaning: "Most mons are on the host network of nodes that have new addresses.",
+      meaning: "Most mons use the host network, and the IP addresses of their nodes have changed.",
       remedy:
         "See [All nodes have new addresses](../troubleshoot/daemons.md#all-nodes-have-new-addresses).",
     },
     IdentityLost: {
       meaning:
-        "Under Rook, mons run, but their Secret or their list of endpoints is gone. Rook may begin a new cluster.",
+        "Rook is the operator. The mons run, but their Secret or their list of endpoints is missing. Rook might create a new cluster.",
       remedy: "Restart nothing, and run `jackdaw recover`.",
     },
     EndpointsBeingDeleted: {
       meaning:
-        "Under Rook, the ConfigMap `rook-ceph-mon-endpoints` is being deleted. In a new cluster, it is left from an earlier one.",
-      remedy: "Save it and the Secret `rook-ceph-mon` before you remove a finalizer.",
+        "Under Rook, the ConfigMap `rook-ceph-mon-endpoints` is being deleted. If your cluster is new, the ConfigMap is left over from an earlier cluster.",
+      remedy: "Save this ConfigMap and the Secret `rook-ceph-mon` before you remove a finalizer.",
     },
   },
   "OSDs and other daemons": daemonEntries,
@@ -261,36 +265,37 @@ export const catalog = {
     },
     PlacementGroupsInactive: {
       meaning:
-        "Placement groups do not serve, so their clients wait. If they find too few OSDs, the problem names the root, device class or failure domains that are missing for the pool's CRUSH rule. It is a fault if no mgr reports on them while enough OSDs are down to stop some.",
+        "Placement groups are inactive, so their clients wait. If a pool's CRUSH rule finds too few OSDs, the command shows which root, device class or failure domains are missing. The command also reports a fault if no mgr reports the state of the placement groups, and so many OSDs are down that some placement groups could be inactive.",
       remedy:
-        "Bring back the OSDs that are down, or add what the rule needs. If all OSDs are up and keep peering, check the network between them.",
+        "Bring back the OSDs that are down, or add the OSDs that the CRUSH rule needs. If all OSDs are up but the placement groups keep peering, check the network between the OSDs.",
     },
     PlacementGroupsPeering: {
-      meaning: "Placement groups have only just become inactive, as after the start of an OSD.",
+      meaning:
+        "Placement groups have only just become inactive, for example because an OSD has started.",
       remedy: "Wait.",
     },
     PlacementGroupsLaggy: {
       meaning:
-        "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have come or gone in the last minute.",
+        "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have started or stopped in the last minute.",
       remedy:
-        "Check the network, load and clocks of their nodes. If they remain laggy on a new OSD, run `ceph pg repeer PG` for one of them; the operator does that in pools with one replica.",
+        "Check the network, load and clocks of their nodes. If placement groups on a new OSD remain laggy, run `ceph pg repeer PG` for one of these placement groups. In pools with one replica, the operator does this itself.",
     },
     DiskSlow: {
       meaning:
         "A disk is persistently far slower than the other disks of its class, and writes wait for it.",
       remedy:
-        "Check the load of its node, a CPU limit, its SMART data and its write cache, before you replace it.",
+        "Before you replace the disk, check its SMART data and its write cache. Also check the load of the node, and whether the OSD has a CPU limit.",
     },
     DisksSlow: {
       meaning:
-        "Most or all disks of a class that show a latency are persistently slow, so none stands out.",
+        "Most or all disks of a device class are persistently slow, so no single disk stands out. Only disks that report a latency are counted.",
       remedy:
         "Find the busy PVC with `jackdaw volumes --io`. If the load is low, check the listed disks.",
     },
     DiskFailing: {
       meaning: "The disk of an OSD has failed its SMART self-assessment.",
       remedy:
-        "Replace it. `jackdaw capacity --without` says whether other disks can take its replicas.",
+        "Replace the disk. `jackdaw capacity --without` says whether other disks can take its replicas.",
     },
     DiskWorn: {
       meaning: "A disk has used at least 90% of the writes for which it is rated.",
@@ -298,7 +303,7 @@ export const catalog = {
         "Plan its replacement. `jackdaw capacity --without` says whether other disks can take its replicas.",
     },
     ObjectsUnfound: {
-      meaning: "Ceph knows of objects that no OSD that is up has.",
+      meaning: "Ceph knows that some objects exist, but cannot find them on any OSD that is up.",
       remedy: "Bring back the OSDs that are down.",
     },
     DataDegraded: {
@@ -307,22 +312,22 @@ export const catalog = {
     },
     RestoringCopies: {
       meaning:
-        "Placement groups are missing replicas, and nothing is known to keep Ceph from restoring them.",
-      remedy: "Stop no node until it has ended.",
+        "Placement groups are missing replicas. The command has found nothing that prevents Ceph from restoring them.",
+      remedy: "Do not stop any node until Ceph has restored the replicas.",
     },
     CopiesNotRestored: {
       meaning:
-        "Placement groups are missing replicas, and a flag, a lack of space or a lack of OSDs keeps Ceph from restoring them.",
+        "Placement groups are missing replicas, and Ceph cannot restore them. The cause is a flag, too little free space, or too few OSDs.",
       remedy: "Remove the flag, or add disks.",
     },
     DataMisplaced: {
       meaning:
         "Placement groups have all their replicas, but remain remapped, because CRUSH finds too few OSDs for them.",
-      remedy: "Add what the pool's rule needs.",
+      remedy: "Add the OSDs that the pool's CRUSH rule needs.",
     },
     OSDsFull: {
       meaning:
-        "An OSD is full, and Ceph blocks the writes to its pools. If only some OSDs are full, the problem compares their use, PGs and weight with the others.",
+        "An OSD is full, and Ceph blocks the writes to its pools. If only some OSDs are full, the command compares their usage, number of PGs and weight with those of the other OSDs.",
       remedy: "Add OSDs, or [get space back](../disks/free-space.md).",
     },
     OSDsNearlyFull: {
@@ -335,7 +340,7 @@ export const catalog = {
     },
     PrimariesMoved: {
       meaning:
-        "The OSD map has entries in `pg_upmap_primaries`, which Linux ignores. So volumes that a kernel mounts can hang.",
+        "The OSD map has entries in `pg_upmap_primaries`, which the Ceph client in the Linux kernel ignores. Volumes that are mounted with the kernel client can therefore hang.",
       remedy:
         "Set the balancer mode to `upmap`. Then remove each `pg_upmap_primary` entry that `ceph osd dump` lists, with the command that the message names. See also [ReadBalancer](#readbalancer).",
     },
@@ -352,22 +357,24 @@ export const catalog = {
     },
     DriverDown: {
       meaning:
-        "A driver has no Pods, or Pods of a driver or of ceph-csi-operator cannot run. A Pod gets 2 minutes to recover, unless an application waits for it. While another provisioner is ready, this is a warning.",
-      remedy: "Correct what the error names.",
+        "A CSI driver is not running. Either it has no Pods, or the Pods of the driver or of ceph-csi-operator cannot run. The command gives a Pod 2 minutes to recover before it reports the Pod, unless an application is waiting for the driver. If another provisioner Pod is ready, this is a warning.",
+      remedy: "Fix the cause that the error describes.",
     },
     DriverNotOnNode: {
       meaning:
-        "The driver's Pods do not tolerate the taint of an application's node, avoid that node, or use another directory than its kubelet.",
-      remedy: "Change `spec.nodePlugin` of the Driver; with Rook before 1.20, change its settings.",
+        "The CSI driver is not available on an application's node. One of these is the cause: the driver's Pods do not tolerate a taint of the node, their placement excludes the node, or they use a different kubelet directory than the node.",
+      remedy:
+        "Change `spec.nodePlugin` of the Driver. If you use a Rook version older than 1.20, change Rook's settings instead.",
     },
     DriverHangs: {
-      meaning: "A call of the driver has not returned, and Ceph serves the pool.",
+      meaning: "A call to the CSI driver has not returned, although the pool is available in Ceph.",
       remedy:
         "See [A call hangs](../troubleshoot/volumes.md#a-call-hangs-deadlineexceeded-or-an-operation-already-exists).",
     },
     DriverBlocklisted: {
       meaning: "Ceph has blocklisted the client that the driver uses.",
-      remedy: "Restart the driver. If it is the kernel's client, drain and reboot the node.",
+      remedy:
+        "Restart the driver. If the blocklisted client is the kernel client, drain and reboot the node.",
     },
     KubeletFolderDiffers: {
       meaning: "The driver says `staging path … does not exist on node`.",
@@ -378,7 +385,7 @@ export const catalog = {
     ClaimMissing: {
       meaning: "The Pod that you have named uses a PVC that does not exist.",
       remedy:
-        "Create the PVC, or correct its name in the Pod. If its StatefulSet cannot create it, correct what the quoted event names, such as a ResourceQuota.",
+        "Create the PVC, or correct its name in the Pod. If the Pod's StatefulSet cannot create the PVC, the command quotes the event. Fix the cause in that event, such as a ResourceQuota.",
     },
     ClassMissing: {
       meaning: "A PVC specifies a StorageClass that does not exist, or specifies none.",
@@ -387,11 +394,12 @@ export const catalog = {
     PoolMissing: {
       meaning: "The StorageClass names a pool that does not exist.",
       remedy:
-        "Create the pool, or create the class again. Kubernetes allows no change of its parameters, and its volumes are kept.",
+        "Create the pool, or create the class again. Kubernetes does not let you change the parameters of a StorageClass. Existing volumes are kept when you delete the class.",
     },
     PoolErasureCoded: {
       meaning: "The StorageClass names an erasure coded pool, which cannot contain images.",
-      remedy: "Create the class again, with a replicated `pool` and that one as `dataPool`.",
+      remedy:
+        "Create the class again. Set `pool` to a replicated pool, and `dataPool` to the erasure coded pool.",
     },
     FilesystemMissing: {
       meaning: "The StorageClass names a file system that does not exist.",
@@ -403,23 +411,23 @@ export const catalog = {
     },
     ClusterIDUnknown: {
       meaning:
-        "The StorageClass has a wrong `clusterID`. With `error fetching configuration`, the drivers do not have the addresses of the mons.",
+        "The StorageClass has a wrong `clusterID`. If the error is `error fetching configuration`, the drivers do not have the addresses of the mons.",
       remedy:
         "Create the class again, or check that ceph-csi-operator runs and has a ClientProfile of that name.",
     },
     SecretMissing: {
       meaning:
-        "The StorageClass or the volume refers to a Secret that does not exist, or does not specify a Secret that the driver needs.",
+        "The driver does not get a Secret that it needs. Either the StorageClass or the volume does not specify the Secret, or the specified Secret does not exist.",
       remedy: "Create the Secret, or create the class again.",
     },
     KeyRefused: {
       meaning:
-        "The Secret has a wrong user or key, or the user's caps are too narrow. The command asks Ceph which it is.",
+        "Ceph refuses the driver's credentials. Either the Secret has a wrong user or key, or the user's capabilities (caps) do not allow enough. The command asks Ceph to find out which is the case.",
       remedy: "Correct the Secret or the caps.",
     },
     AccessModeUnsupported: {
       meaning:
-        "The PVC asks for what the driver cannot do, such as a file system on RBD with `ReadWriteMany`.",
+        "The PVC requests something that the driver does not support, such as a file system on RBD with `ReadWriteMany`.",
       remedy: "Create the PVC again.",
     },
     SourceUnusable: {
@@ -428,30 +436,32 @@ export const catalog = {
     },
     FeaturesRefused: {
       meaning:
-        "`imageFeatures` of the class has an unknown feature, or is missing a feature that another one needs. Or an image has a feature that even a recent kernel does not support, such as `journaling`.",
+        "The features of an RBD image are refused. One of these is the cause: `imageFeatures` of the StorageClass contains an unknown feature, it is missing a feature that another feature needs, or the image has a feature that even a recent kernel does not support, such as `journaling`.",
       remedy: "Create the class again, or disable the feature in the image.",
     },
     TopologyUnmatched: {
-      meaning: "No node of the driver has the topology that the class asks for.",
+      meaning:
+        "None of the nodes that run the driver has the topology that the StorageClass requests.",
       remedy: "Label the nodes, and set the driver's `domainLabels`.",
     },
     QuotaReached: {
-      meaning: "Ceph refuses the driver for lack of space or quota.",
+      meaning:
+        "Ceph refuses the driver's request, because there is no free space, or because a quota is reached.",
       remedy: "Raise the quota, or [get space back](../disks/free-space.md).",
     },
     EncryptionFailed: {
       meaning: "The driver cannot encrypt or open a volume.",
       remedy:
-        "Read the driver's error. If it is about the key service, check that and `encryptionKMSID`.",
+        "Read the driver's error. If the error is about the key management service, check that service and the parameter `encryptionKMSID`.",
     },
     VolumeNotBound: {
       meaning: "Kubernetes does not bind the PersistentVolume that the PVC specifies.",
-      remedy: "Let the volume fit the PVC, or create the PVC again.",
+      remedy: "Change the PersistentVolume so that it matches the PVC, or create the PVC again.",
     },
     VolumeLost: {
       meaning: "The PersistentVolume of a bound PVC no longer exists.",
       remedy:
-        "Create it again, as [Restore PVCs and buckets](../recover/volumes-and-buckets.md) describes.",
+        "Create the PersistentVolume again, as [Restore PVCs and buckets](../recover/volumes-and-buckets.md) describes.",
     },
     VolumeCloning: {
       meaning: "Ceph is still copying the source of the PVC.",
@@ -465,20 +475,20 @@ export const catalog = {
     },
     VolumeOnOtherNode: {
       meaning: "A `ReadWriteOnce` volume is in use on another node: `Multi-Attach error`.",
-      remedy: "End the other Pod. Do not delete the VolumeAttachment.",
+      remedy: "Stop the Pod on the other node. Do not delete the VolumeAttachment.",
     },
     VolumeNotDetached: {
       meaning: "A volume is still attached to a node on which no Pod uses it.",
       remedy:
-        "If the node still has the volume mounted, read the log of the driver there. Otherwise correct the error of the driver's provisioner, which the problem quotes. Do not delete the VolumeAttachment.",
+        "If the node still has the volume mounted, read the log of the driver there. Otherwise, fix the error of the driver's provisioner. The command quotes that error. Do not delete the VolumeAttachment.",
     },
     VolumeOnLostNode: {
       meaning: "The volume is attached to a node that is not ready.",
       remedy: "See [Dead nodes](../troubleshoot/dead-nodes.md).",
     },
     ImageInUse: {
-      meaning: "Ceph has another client for the image: `is still being used`.",
-      remedy: "End the client that the command names.",
+      meaning: "Another Ceph client is using the image. The error contains `is still being used`.",
+      remedy: "Stop the client that the command shows.",
     },
     ImageNotPrimary: {
       meaning:
@@ -489,24 +499,26 @@ export const catalog = {
     VolumeGone: {
       meaning:
         "The volume's image or subvolume is missing in Ceph. If its pool or file system was deleted, the command reports this even while no Pod uses the PVC.",
-      remedy: "Compare with `jackdaw volumes`.",
+      remedy: "Run `jackdaw volumes` to compare the PVCs with the images and subvolumes in Ceph.",
     },
     VolumeIncomplete: {
       meaning: "A static PersistentVolume is missing attributes.",
       remedy: 'Create it again with `staticVolume: "true"`.',
     },
     MountBroken: {
-      meaning: "Ceph has evicted the node's client of CephFS: `globalmount: permission denied`.",
+      meaning:
+        "Ceph has evicted the node's CephFS client. The error contains `globalmount: permission denied`.",
       remedy:
-        "End all Pods of the PVC on that node, so that it mounts again. Leave the blocklist alone.",
+        "Stop all Pods that use the PVC on that node, so that the node mounts the volume again. Do not change the blocklist.",
     },
     NodeFenced: {
-      meaning: "Ceph's blocklist has the node's address.",
-      remedy: "Reboot the node. The operator then lifts its own fence; lift any other yourself.",
+      meaning: "The node's address is on Ceph's blocklist.",
+      remedy:
+        "Reboot the node. If the operator has fenced the node, it then removes the fence. Otherwise, remove the blocklist entry yourself.",
     },
     NodeLacksDevices: {
       meaning: "The node is a container without the host's `/dev`.",
-      remedy: "Give it `/dev`.",
+      remedy: "Mount the host's `/dev` in that container.",
     },
     DeviceBusy: {
       meaning: "Multipath or an old mount is using the volume's device.",
@@ -518,7 +530,7 @@ export const catalog = {
     },
     KernelTooOld: {
       meaning:
-        "The node's kernel does not support a feature of the image, msgr2, or the type of the key.",
+        "The node's kernel does not support one of these: a feature of the RBD image, Ceph's protocol msgr2, or the type of the key.",
       remedy: "Update the kernel, remove the feature, or use [`aes` keys](../operate/keys.md).",
     },
     KernelRefusesOptions: {
@@ -526,7 +538,7 @@ export const catalog = {
       remedy: "Remove the option.",
     },
     FilesystemCorrupt: {
-      meaning: "`fsck` fails in the image.",
+      meaning: "`fsck` fails on the file system in the RBD image.",
       remedy: "Take a snapshot before any repair.",
     },
     RelabelingFails: {
@@ -535,17 +547,19 @@ export const catalog = {
       remedy: "Mount with the option `context=`.",
     },
     ChangingOwnership: {
-      meaning: "The kubelet gives each file to the Pod's `fsGroup`.",
+      meaning:
+        "The kubelet is changing the group of each file in the volume to the Pod's `fsGroup`.",
       remedy: "Wait, and set `fsGroupChangePolicy: OnRootMismatch`.",
     },
     PodNotReady: {
       meaning:
-        "A Pod of an application is not ready, and no wait for a volume explains it. If you name the Pod, this is a fault with its state and its last errors. Otherwise it is a note, or a warning if you name its PVC.",
+        "An application's Pod is not ready, but it is not waiting for a volume. If you pass the Pod to `jackdaw status`, this is a fault, and the command shows the Pod's state and last errors. If you pass the Pod's PVC, it is a warning. Otherwise, it is a note.",
       remedy: "Read the Pod's errors. The command does not check whether its volume is full.",
     },
     VolumeError: {
       meaning: "Kubernetes or the driver reports an error that the command does not know.",
-      remedy: "Read the error, and the lines of the driver's log below it.",
+      remedy:
+        "Read the error, and the lines from the driver's log that the command prints below the error.",
     },
     VolumeWaiting: {
       meaning: "A PVC or a Pod waits, and nothing reports an error.",
@@ -578,8 +592,8 @@ export const catalog = {
       remedy: "Delete the snapshots, if nobody needs them.",
     },
     VolumeStatic: {
-      meaning: "The driver deletes no static volume.",
-      remedy: "Remove it in Ceph yourself, if nobody needs its data.",
+      meaning: "The driver does not delete static volumes.",
+      remedy: "If nobody needs the volume's data, remove the volume in Ceph yourself.",
     },
     ...snapshotEntries,
   },

@@ -2,19 +2,19 @@
 export const daemonEntries = {
   DaemonNotInCeph: {
     meaning:
-      "Kubernetes reports the Pod of a daemon as ready, but Ceph counts the daemon as down, or does not know it. This is progress only while the daemon has just started, or while its node may be lost. After that it is a fault, and the problem says what the command has ruled out.",
+      "Kubernetes reports the Pod of a daemon as ready, but Ceph counts the daemon as down, or does not know it. If the daemon has just started, or if its node might be lost, the severity is `PROGRESS`. Otherwise this is a fault, and the command says which causes it has ruled out.",
     remedy:
-      "Check that its Pod has an address of `network.ipFamily`. Then check the firewalls, the MTU and the clocks between its node and the others, and read its log.",
+      "Check that the daemon's Pod has an address in the IP family of `network.ipFamily`. Then check the firewalls and the MTU between its node and the other nodes, and compare their clocks. Also read the daemon's log.",
   },
   DaemonRunsTwice: {
     meaning:
-      "A node is not Ready, and Kubernetes has replaced its mgr, MDS or NFS server, but the previous Pod may still run. Two mgrs or MDSs of one name displace each other, until the operator gives the new one its own key. The previous NFS server answers its remaining clients with errors.",
+      "A node is not Ready, and Kubernetes has replaced its mgr, MDS or NFS server, but the previous Pod might still be running. Two mgrs or MDSs with the same name keep replacing each other in Ceph, until the operator gives the new daemon its own key. The previous NFS server answers its remaining clients with errors.",
     remedy: "Bring the kubelet of that node back, or power the node off.",
   },
   MDSTaken: {
     meaning:
-      "A file system without a CephFilesystem, such as a preserved one, has taken an MDS of another file system. Ceph does not give it back.",
-    remedy: "Run the commands of the problem, or create the CephFilesystem again.",
+      "A file system that has no CephFilesystem is using an MDS that belongs to another file system. For example, the file system was preserved when its CephFilesystem was deleted. Ceph does not give the MDS back.",
+    remedy: "Run the commands that `jackdaw status` prints, or create the CephFilesystem again.",
   },
   MDSsLaggy: {
     meaning:
@@ -24,7 +24,7 @@ export const daemonEntries = {
   DaemonsShareNode: {
     meaning:
       "All MDSs of a file system, or all RGWs of an object store, have run on one node for 10 minutes, although another node could take one of them. If that node fails, clients wait until new Pods run. This happens when the nodes start at different times. The operator does not move the Pods.",
-    remedy: "Delete the Pod that the problem names. Kubernetes then schedules it again.",
+    remedy: "Delete the Pod that `jackdaw status` shows. Kubernetes then schedules a new Pod.",
   },
   RankNotActive: {
     meaning:
@@ -33,30 +33,31 @@ export const daemonEntries = {
   },
   OSDsMissing: {
     meaning:
-      "Ceph has fewer OSDs than the spec lists, or a pool has too few hosts. The problem says why a node has none: the spec, a taint, the placement, a missing or used disk, or an error of ceph-volume. It is a note if `useAllDevices` only meets an OSD of another cluster.",
+      "Ceph has fewer OSDs than the spec lists, or a pool has too few hosts. The command says why a node has no OSD. The cause can be the spec, a taint, the placement, a missing or used disk, or an error of `ceph-volume`. If the only finding is that `useAllDevices` selects a disk with an OSD of another cluster, this is a note.",
     remedy: "Correct that cause, and restart Rook's operator.",
   },
   OSDsWithoutDeployment: {
     meaning:
-      "Ceph has OSDs that have run, and that have no Deployment, as after a restore of etcd. It is a warning once they are out.",
+      "Ceph has OSDs that ran earlier, but that have no Deployment now. This happens, for example, after a restore of etcd. When Ceph has marked these OSDs out, this is a warning.",
     remedy: "Select their disks in `spec.storage` again. Purge an OSD only if its disk is gone.",
   },
   OSDsUnknown: {
     meaning:
-      "Kubernetes has OSDs, but the mons know none. They may have started without their stores.",
+      "Kubernetes has OSDs, but the mons do not know any OSD. The mons might have started without their stores.",
     remedy: "Wipe nothing, and run [`jackdaw recover`](../recover/cluster.md).",
   },
   OSDsKeptDown: {
-    meaning: "The flag `noup` keeps OSDs down whose Pods run.",
+    meaning:
+      "The Pods of some OSDs are running, but Ceph does not mark these OSDs up, because the flag `noup` is set.",
     remedy: "Remove the flag when the maintenance is over.",
   },
   OSDsOut: {
     meaning: "OSDs are up, but Ceph keeps no data on them.",
-    remedy: "Mark them in, unless you are emptying their disks.",
+    remedy: "Mark these OSDs `in`, unless you are emptying their disks.",
   },
   ClassOfOwnCluster: {
     meaning:
-      "The PVC of a mon or an OSD has a StorageClass of the very cluster that it should carry.",
-    remedy: "Give it a class of another storage.",
+      "The PVC of a mon or an OSD uses a StorageClass of the same Ceph cluster, so the cluster would depend on itself.",
+    remedy: "Give the PVC a StorageClass of another storage system.",
   },
 } as const;

@@ -17,26 +17,27 @@ export const probeEntries = {
   },
   PortBlocked: {
     meaning:
-      "A mon or an OSD runs, but does not greet a node or the operator's network on one of its ports. Before an installation, a Pod of the probe stands in for the daemons.",
-    remedy: "Let the firewalls pass TCP to the ports 3300, 6789, and 6800 to 7568.",
+      "A mon or an OSD is running, but one of its ports does not answer connections from a node or from the operator's network. If Ceph is not installed yet, a Pod of the probe listens on these ports instead of the daemons.",
+    remedy: "In the firewalls, allow TCP connections to the ports 3300, 6789, and 6800 to 7568.",
   },
   PortTaken: {
-    meaning: "Ceph is not installed yet, and another program on a node has a port of the mons.",
-    remedy: "Stop that program, or keep Ceph off the host network.",
+    meaning:
+      "Ceph is not installed yet, and another program on a node is using a port that the mons need.",
+    remedy: "Stop that program, or do not run Ceph on the host network.",
   },
   ClocksDiffer: {
     meaning:
-      "The clock of a mon's node differs from those of most other mons by more than 50 ms, which is a fault from 2 s on. For other nodes, it is a warning from 2 s on.",
-    remedy: "Let all nodes follow the same time servers.",
+      "The clock of a node differs from the clocks of most mons. On a node with a mon, a difference of more than 50 ms is a warning, and 2 s or more is a fault. On other nodes, more than 2 s is a warning.",
+    remedy: "Configure all nodes to use the same time servers.",
   },
   OpenFilesLimit: {
     meaning:
-      "Containers on a node may open more than 16 million files, with which a mon can hang, or fewer than 4096. Under Rook, the soft limit counts. Jackdaw's daemons set their soft limit, so only a low hard limit harms them.",
+      "The limit for open files in a node's containers is too high or too low. Above 16 million, a mon can hang. Below 4096, the limit is too low. If Rook is the operator, the command checks the soft limit. Jackdaw's daemons set their own soft limit, so only a low hard limit harms them.",
     remedy: "Set `LimitNOFILE` of the container runtime to 1048576.",
   },
   MonDiskFull: {
     meaning:
-      "The disk of `dataDirHostPath` has so little free space that a mon warns, by default at 30 %, or stops, at 5 %.",
+      "The disk of `dataDirHostPath` has little free space. By default, a mon warns when 30% is left, and stops when 5% is left.",
     remedy: "Free space there, or enlarge the disk.",
   },
   MonDiskSlow: {
@@ -45,27 +46,30 @@ export const probeEntries = {
   },
   DataDiffers: {
     meaning: "A node has mounted the probe's volume, but does not find what was written to it.",
-    remedy: "Keep applications off the class, and check the driver's `kubeletDirPath`.",
+    remedy:
+      "Do not use this StorageClass for applications yet. Check the driver's `kubeletDirPath`.",
   },
   BucketUnusable: {
-    meaning: "The probe's bucket is not created, takes no object, or does not give it back.",
+    meaning:
+      "The probe could not create its bucket, upload an object, or download that object again.",
     remedy:
-      "Check the class's CephObjectStore, and that the operator serves [bucket claims](../s3/buckets.md).",
+      "Check the CephObjectStore of the StorageClass. Also check that the operator serves [bucket claims](../s3/buckets.md).",
   },
   ProbePodFailed: {
     meaning: "A Pod of the probe does not start on a node, or does not answer.",
     remedy:
-      "Check that the node can pull the image, that the image has `sh` and `python3`, and that you may exec in Pods.",
+      "Check that the node can pull the image, that the image has `sh` and `python3`, and that you have permission to execute commands in Pods.",
   },
   ForeignVolumeBound: {
     meaning:
-      "A PVC of the probe has bound a PersistentVolume that was not provisioned for it. The probe touches neither of them.",
+      "A PVC of the probe has bound a PersistentVolume that was not provisioned for it. The probe does not change the PVC or the PersistentVolume.",
     remedy:
       "Set the volume's reclaim policy to `Retain`, delete the PVC, and remove the volume's `claimRef`.",
   },
   ProbeNotRemoved: {
-    meaning: "Objects of the probe have not gone in time.",
-    remedy: "See in `jackdaw status` what keeps them, and then run `jackdaw probe --clean`.",
+    meaning: "Some objects of the probe were not deleted within the time limit.",
+    remedy:
+      "Run `jackdaw status` to see what blocks their deletion. Then run `jackdaw probe --clean`.",
   },
 } as const;
 

@@ -2,7 +2,7 @@
 export const snapshotEntries = {
   GroupSnapshotInconsistent: {
     meaning:
-      "A VolumeGroupSnapshot contains RBD images without `exclusive-lock`, so an application may have written between their snapshots.",
+      "A VolumeGroupSnapshot contains RBD images without `exclusive-lock`, so an application might have written data between the snapshots of the individual images.",
     remedy:
       "[Enable the feature](../volumes/snapshots.md#prepare-rbd-volumes), and take a new group snapshot.",
   },

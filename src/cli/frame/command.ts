@@ -64,7 +64,7 @@ export const clusterFlags = {
     short: "n",
     value: "NAME",
     about:
-      "the namespace of the CephCluster; default: that of the context if it has one, else the only one that has one, else rook-ceph",
+      "the namespace of the CephCluster; default: the context's namespace if it has a CephCluster, else the only namespace that has one, else rook-ceph",
   },
   ...kubeFlags,
 } as const satisfies Flags;

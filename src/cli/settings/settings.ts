@@ -54,7 +54,8 @@ export const settings = [
     flag: "serve-metrics",
     env: "JACKDAW_SERVE_METRICS",
     value: "BOOL",
-    about: "true: also name objects without monitoring.enabled; false: close /metrics",
+    about:
+      "true: list each object in /metrics even without monitoring.enabled; false: turn /metrics off",
   },
   { flag: "log-level", env: "ROOK_LOG_LEVEL", value: "LEVEL", about: "error, warn, info or debug" },
   { flag: "log-format", env: "JACKDAW_LOG_FORMAT", value: "FORMAT", about: "json or text" },

@@ -44,7 +44,7 @@ import { workOnCluster, workWhilePaused } from "./work.ts";
 export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   kind: CephCluster,
   about:
-    "A Ceph cluster: mons, mgrs, OSDs and what they need. While it is being deleted, it also has the conditions `Deleting` and `DeletionIsBlocked`. If the deletion is blocked, the operator keeps the cluster running, and `Ready` and `Progressing` report its state.",
+    "A CephCluster creates the mons, mgrs and OSDs of a Ceph cluster, and everything that they need. While a CephCluster is being deleted, it also has the conditions `Deleting` and `DeletionIsBlocked`. If the deletion is blocked, the operator keeps the cluster running. The conditions `Ready` and `Progressing` then continue to report the cluster's state.",
   reasons: { ...clusterReasons, ...deletionReasons },
   events: clusterEvents,
   crd: async () => (await import("../api/ceph-cluster/schema/crd.ts")).clusterCrd,

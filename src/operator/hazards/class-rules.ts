@@ -15,21 +15,21 @@ export const classRules = {
   ClassLacksParameter: {
     ...ofClass,
     meaning:
-      "A StorageClass does not specify its cluster, its pool, its file system or a Secret, so it gives no usable volume.",
+      "A StorageClass cannot provide usable volumes, because it is missing a parameter for one of these: the cluster, the pool, the file system or a Secret.",
     remedy: "Delete the class, and create it again with these parameters.",
     find: lackingParameters,
   },
   ClassNamesWrongSecret: {
     ...ofClass,
     meaning:
-      "A StorageClass names one of the operator's Secrets in another namespace, or that of the other driver.",
+      "A StorageClass refers to the wrong Secret. Either it specifies the wrong namespace for one of the operator's Secrets, or it uses the Secret of the other driver.",
     remedy: "Delete the class, and create it again with the right Secrets.",
     find: wrongSecrets,
   },
   ImageFeaturesRefused: {
     ...ofClass,
     meaning:
-      "The RBD driver refuses the `imageFeatures` of a StorageClass: the list has a blank, is missing a feature that another one needs, or has `journaling`, which Linux does not support.",
+      "The RBD driver refuses the `imageFeatures` of a StorageClass. One of these is the cause: the list contains a space, a feature that another feature needs is missing, or the list contains `journaling`. Linux does not support `journaling`.",
     remedy: "Delete the class, and create it again with a corrected list.",
     find: refusedFeatures,
   },

@@ -17,7 +17,8 @@ export const clusterRules = {
     ...ofCluster,
     level: "remark",
     needs: "object",
-    meaning: "An even number of mons tolerates no more failures than one mon less.",
+    meaning:
+      "The number of mons is even. Such a cluster tolerates no more failures than a cluster with one mon fewer.",
     remedy: "Use an odd number.",
     find: evenMons,
   },
@@ -25,7 +26,7 @@ export const clusterRules = {
     ...ofCluster,
     level: "remark",
     needs: "object",
-    meaning: "The OSDs' scheduler mClock ignores an option in `cephConfig`.",
+    meaning: "mClock, the scheduler of the OSDs, ignores an option in `cephConfig`.",
     remedy: "Also set `osd_mclock_override_recovery_settings`, or remove the option.",
     find: mclockOptions,
   },
@@ -47,7 +48,8 @@ export const clusterRules = {
     level: "warning",
     needs: "cluster",
     meaning: "The operator's Pod is not attached to the public network of Multus.",
-    remedy: "Annotate its Pod. If the Pod network leads there, accept the hazard.",
+    remedy:
+      "Add the Multus annotation to the operator's Pod. If the Pod network has a route to the public network, accept the hazard instead.",
     find: detachedOperator,
   },
   NetworkLeftInCeph: {

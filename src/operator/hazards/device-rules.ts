@@ -22,9 +22,9 @@ export const deviceRules = {
     level: "remark",
     needs: "object",
     meaning:
-      "A field of `storage` selects nothing, because another one comes first. Jackdaw creates no OSD outside a list that `useAllNodes` overrides, or a `devicePathFilter` that `deviceFilter` overrides; Rook does.",
+      "A field of `storage` selects nothing, because another field takes precedence: `useAllNodes` overrides a list of nodes, and `deviceFilter` overrides `devicePathFilter`. In both cases, Jackdaw still creates OSDs only within the overridden list or filter. Rook also creates OSDs outside it.",
     remedy:
-      "Remove the fields that you do not mean. With the chart, set `useAllNodes` to false, and an unwanted filter to an empty string.",
+      "Remove the fields that you do not want. If you use the Helm chart, set `useAllNodes` to `false`, and set an unwanted filter to an empty string.",
     find: overriddenSelection,
   },
   NoNodeSelected: {
@@ -40,8 +40,9 @@ export const deviceRules = {
     level: "remark",
     needs: "field",
     meaning:
-      "`deviceFilter` has a path, a filter has typographic quotes, or the name of a device is a pattern.",
-    remedy: "Use `devicePathFilter` for paths, plain quotes, and one of the filters for patterns.",
+      "A device selection can never match. One of these is the cause: `deviceFilter` contains a path, a filter contains typographic quotes, or the `name` of a device is a pattern.",
+    remedy:
+      "For a path, use `devicePathFilter`. Replace typographic quotes with plain quotes. For a pattern, use one of the two filters.",
     find: unmatchableDevices,
   },
   OsdSettingIgnored: {
@@ -51,8 +52,8 @@ export const deviceRules = {
     level: "warning",
     needs: "field",
     meaning:
-      'Rook ignores a misspelled key in a `config` of `storage`, and encrypts only for the value `"true"`.',
-    remedy: "Correct it before the OSDs are created.",
+      'A `config` map under `storage` has a setting that Rook ignores. Either a key is misspelled, or `encryptedDevice` has the wrong value. Rook encrypts OSDs only if the value is exactly `"true"`.',
+    remedy: "Correct the setting before the OSDs are created.",
     find: ignoredSettings,
   },
 } as const satisfies HazardRules;

@@ -14,7 +14,7 @@ export const nfsRules = {
     meaning:
       "An NFS server on the host network has the address of its node. Clients keep the address that they have mounted, so their mounts hang when the server moves to another node.",
     remedy:
-      "Unmount, set `server.hostNetwork: false`, and mount from the server's Service; see [A server on the host network](../volumes/nfs.md#a-server-on-the-host-network).",
+      "Unmount the exports on the clients, and set `server.hostNetwork: false`. Then mount them from the server's Service. See [A server on the host network](../volumes/nfs.md#a-server-on-the-host-network).",
     find: changingAddresses,
   },
 } as const satisfies HazardRules;

@@ -18,8 +18,8 @@ export const permissionRules = {
     level: "remark",
     needs: "field",
     meaning:
-      "`cleanupPolicy.confirmation` is set, so whatever deletes the CephCluster, such as a pruning by mistake, destroys all data.",
-    remedy: "Set it only to remove the cluster.",
+      "`cleanupPolicy.confirmation` is set, so any deletion of the CephCluster destroys all data. This includes an accidental deletion, for example when a GitOps tool prunes the CephCluster.",
+    remedy: "Set this field only when you want to remove the cluster.",
     find: confirmedCleanup,
   },
   DeletionIsForced: {
@@ -34,7 +34,7 @@ export const permissionRules = {
     under: "both",
     level: "remark",
     needs: "field",
-    meaning: `An object that is not being deleted has the annotation \`${forceDeletion}\`. Whatever deletes the object later, such as a pruning by mistake, skips the check for data.`,
+    meaning: `An object that is not being deleted has the annotation \`${forceDeletion}\`. If the object is deleted later, even by accident, the operator does not check whether it still contains data.`,
     remedy: "Remove the annotation. Set it only on an object that you are deleting.",
     find: forcedDeletion,
   },
@@ -43,7 +43,7 @@ export const permissionRules = {
     level: "warning",
     needs: "field",
     meaning:
-      "`cleanupPolicy.wipeDevicesFromOtherClusters` is set. If Kubernetes and the mons' directories are lost, a new CephCluster with this spec wipes the OSDs of the present one.",
+      "`cleanupPolicy.wipeDevicesFromOtherClusters` is set. If Kubernetes and the mons' directories are lost, a new CephCluster with this spec wipes the OSDs of the current cluster.",
     remedy: "Remove the field as soon as the cluster has its OSDs.",
     find: allowedWipe,
   },

@@ -21,8 +21,9 @@ export const resourceRules = {
     under: "both",
     level: "remark",
     needs: "object",
-    meaning: "A request is above its limit, so Kubernetes refuses the Pods.",
-    remedy: "Raise the limit, or lower the request. Either may be a default of the chart.",
+    meaning: "A resource request is higher than its limit, so Kubernetes refuses the Pods.",
+    remedy:
+      "Raise the limit, or lower the request. One of the two values might be a default of the Helm chart.",
     find: requestsAboveLimits,
   },
 } as const satisfies HazardRules;

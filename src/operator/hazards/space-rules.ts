@@ -19,9 +19,9 @@ export const spaceRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all replicas. With three hosts, these are only the other OSDs of the same host.",
+      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all replicas. In a cluster with three hosts, only the other OSDs of the same host can take that data.",
     remedy:
-      "See the figures with [`jackdaw capacity`](../disks/capacity.md). Add a disk beside the OSD that would fill, or [get space back](../disks/free-space.md).",
+      "See the figures with [`jackdaw capacity`](../disks/capacity.md). Add a disk next to the OSD that would become too full, or [get space back](../disks/free-space.md).",
     find: (_cluster, { space }) => (space === undefined ? [] : lossThatFills(space)),
   },
   WeightBelowSize: {
@@ -30,7 +30,7 @@ export const spaceRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "The CRUSH weight of an OSD is far below the size of its disk, as after a replacement by a larger disk. Ceph fills OSDs by their weights.",
+      "The CRUSH weight of an OSD is far below the size of its disk, for example because you have replaced the disk with a larger one. Ceph distributes data in proportion to the weights of the OSDs.",
     remedy: "Set `storage.allowOsdCrushWeightUpdate` to true. Ceph then moves data.",
     find: lowWeights,
   },

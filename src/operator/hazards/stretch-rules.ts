@@ -11,7 +11,7 @@ export const stretchRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "One node has all OSDs of a stretch cluster's site. While that node is drained or down and a mon of its site still runs, all reads and writes wait.",
+      "In one site of a stretch cluster, all OSDs are on a single node. If that node is drained or down while a mon of the same site still runs, all reads and writes wait.",
     remedy:
       "Add a second storage node to the site; see [A site with one storage node](../sites/stretch.md#a-site-with-one-storage-node).",
     find: sitesWithOneNode,

@@ -44,7 +44,7 @@ export const versionRules = {
     level: "warning",
     needs: "object",
     meaning:
-      "The RGWs of this version of Ceph can lose the data of an object that a client copies onto itself, as clients do to change its metadata.",
+      "The RGWs of this version of Ceph can lose the data of an object if a client copies the object to its own name. Clients do this to change an object's metadata.",
     remedy: "Use the version that the message names.",
     find: (_store, facts) => faultyRgws("copyOntoItself", facts),
   },
@@ -55,7 +55,7 @@ export const versionRules = {
     needs: "field",
     meaning:
       "The mgr's module `rook` crashes again and again in this version of Ceph, or uses up the mgr's memory.",
-    remedy: "Set `enabled` to false for that module.",
+    remedy: "In `mgr.modules`, set `enabled: false` for that module.",
     find: crashingModule,
   },
 } as const satisfies HazardRules;

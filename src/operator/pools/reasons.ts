@@ -12,7 +12,7 @@ export const poolReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the failure domain is not a bucket type of Ceph's CRUSH map, or the sub-domain is not a smaller type",
+      "the failure domain is not a bucket type of Ceph's CRUSH map, or `subFailureDomain` is not a smaller type than the failure domain",
     helps: "correct `failureDomain` or `replicated.subFailureDomain`: osd, host, rack, zone …",
   },
   DeviceClassMissing: {
@@ -23,25 +23,26 @@ export const poolReasons = {
   NotEnoughDomains: {
     isInSpec: true,
     meaning:
-      "the pool needs more failure domains with OSDs than exist: it has less redundancy than requested, or clients cannot write; or its custom CRUSH rule finds too few OSDs",
+      "too few failure domains have OSDs for this pool, or the pool's custom CRUSH rule finds too few OSDs. The pool then has less redundancy than you requested, or clients cannot write to it",
     helps:
       "add nodes (or OSDs, racks …), reduce the number of replicas or chunks, or choose a smaller `failureDomain` such as osd",
   },
   PoolTypeConflict: {
-    meaning: "the pool exists with another type or erasure code, which Ceph cannot change",
+    meaning:
+      "the pool already exists with a different type or erasure code. Ceph cannot change these settings of an existing pool",
     helps: "revert the spec, or create a new pool and move the data",
   },
   PoolSizeUnsafe: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the pool's CRUSH rule puts several replicas into each failure domain, and the smaller size would leave all replicas in one",
+      "the pool's CRUSH rule puts several replicas into each failure domain, and the smaller size would leave all replicas in a single failure domain",
     helps:
       "revert `replicated.size`, or give the pool a rule with one replica in each failure domain",
   },
   CrushRuleTaken: {
     meaning:
-      "another pool uses the CRUSH rule or erasure code profile with this pool's name, which has different settings",
+      "a CRUSH rule or erasure code profile with this pool's name already exists. It has different settings, and another pool uses it",
     helps: "choose another name for this pool, or another rule for the other pool",
   },
   PoolOfAnother: {
@@ -57,7 +58,7 @@ export const poolReasons = {
   CreatingPool: { meaning: "Ceph is creating the pool's placement groups", helps: "–" },
   AddingCopies: {
     meaning:
-      "the pool serves its clients, and gets its new `size` or `min_size` in steps, because Ceph stops a placement group that has fewer replicas than `min_size`",
+      "the operator is changing the pool's `size` or `min_size` in steps, and the pool remains available. The steps are necessary because Ceph stops a placement group that has fewer replicas than `min_size`",
     helps:
       "wait for the backfill, and end a drain that has begun; if it makes no progress, run `jackdaw status`",
   },

@@ -29,7 +29,7 @@ export const siteReasons = {
 export const commitReasons = {
   PromotionUnfinished: {
     meaning:
-      "a zone is marked as the master in this cluster, and the realm's period still has another master",
+      "a zone is marked as the master in this cluster, but the realm's period (its committed configuration) still has a different master zone",
     helps: "commit the period to finish the promotion, or cancel the promotion",
   },
 } as const satisfies Meanings;

@@ -5,13 +5,13 @@ import type { Meanings } from "../reconciler/status/meanings.ts";
 export const zonePoolReasons = {
   PoolsMissing: {
     meaning:
-      "the spec relies on pools that do not exist or do not serve yet; the message names them",
+      "the spec relies on pools that do not exist, or are not available yet; the message names them",
     helps:
       "create them as CephBlockPools with `application: rgw`, or set both `metadataPool` and `dataPool`",
   },
   PoolUnsuitable: {
     meaning:
-      "a shared pool for metadata or indexes is erasure coded; RGW needs omaps there, which only replicated pools have",
+      "a shared pool for metadata or indexes is erasure coded; RGW stores this data as omaps (key-value data), which only replicated pools support",
     helps: "name a replicated pool",
   },
   ...poolReasons,

@@ -10,7 +10,9 @@ const mirroring = z
   .object({
     mode: z
       .enum(["", "pool", "image"])
-      .describe("What to mirror: every image (pool) or only selected images (image)."),
+      .describe(
+        "What to mirror. `pool` mirrors every image, and `image` mirrors only selected images.",
+      ),
     remoteNamespace: text(
       "Name of the RADOS namespace in the other cluster. Defaults to the same name; `<implicit>` is the default namespace. Needs Ceph 20.",
     ),
@@ -34,7 +36,7 @@ export const namespaceSpec = z
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe(
-        "ID of the RADOS namespace for the clusterID of StorageClasses. Defaults to an ID derived from its names.",
+        "ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to an ID derived from its names.",
       )
       .optional()
       .meta(acts("fixed")),
@@ -49,7 +51,11 @@ export const namespaceStatus = z
     ...childStatusFields,
     ...mirrorStatusFields,
     info: z
-      .object({ clusterID: text("ID of the RADOS namespace for the clusterID of StorageClasses.") })
+      .object({
+        clusterID: text(
+          "ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`.",
+        ),
+      })
       .describe("Information about the RADOS namespace.")
       .nullable()
       .optional(),

@@ -48,7 +48,7 @@ export const blockPoolCrd: Readonly<CrdDefinition> = {
   kind: "CephBlockPool",
   plural: "cephblockpools",
   shortNames: ["cephbp"],
-  description: "A Ceph pool, for RBD images unless its application says otherwise.",
+  description: "A Ceph pool. It stores RBD images, unless you set another application.",
   columns: [
     column("Phase", "string", ".status.phase"),
     column("Type", "string", ".status.info.type"),

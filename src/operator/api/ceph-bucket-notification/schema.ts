@@ -20,7 +20,7 @@ export const notificationSpec = z
     events: z
       .array(z.string())
       .describe(
-        "The events to send, such as `s3:ObjectCreated:*`; RGW refuses one that it does not know. Defaults to each creation and removal.",
+        "The events to send, such as `s3:ObjectCreated:*`; RGW refuses event types that it does not know. By default, RGW sends an event whenever an object is created or removed.",
       )
       .optional()
       .meta(acts("reset")),
@@ -39,7 +39,7 @@ export const notificationSpec = z
           "Tags that the object must have.",
         ),
       })
-      .describe("Send only events of objects that match all of these.")
+      .describe("Send events only for objects that match all of these filters.")
       .optional()
       .meta(acts("reset")),
   })
@@ -56,7 +56,7 @@ export const notificationCrd: Readonly<CrdDefinition> = {
   plural: "cephbucketnotifications",
   shortNames: ["cephbn"],
   description:
-    "Which events of the buckets of labelled ObjectBucketClaims go to a CephBucketTopic.",
+    "A rule that sends bucket events to a CephBucketTopic. It applies to the ObjectBucketClaims that have its label.",
   spec: notificationSpec,
   status: notificationStatus,
 };

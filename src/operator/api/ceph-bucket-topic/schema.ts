@@ -57,7 +57,7 @@ export const topicSpec = z
       .meta(acts("fixed")),
     opaqueData: text("Text that each notification contains.").meta(acts("reset")),
     persistent: flag(
-      "Queue notifications in Ceph and retry them. Otherwise an S3 request waits for one attempt.",
+      "Queue notifications in Ceph and retry them. Otherwise, RGW tries to deliver each notification once, and the S3 request waits for that attempt.",
     ).meta(acts("reset")),
     endpoint: z
       .object({
@@ -69,7 +69,7 @@ export const topicSpec = z
           .optional(),
         kafka: kafka.describe("Send notifications to the Kafka topic of the same name.").optional(),
       })
-      .describe("The destination: exactly one of its fields.")
+      .describe("The destination of the notifications. Set exactly one of its fields.")
       .meta(acts("reset")),
   })
   .describe("Desired state of the topic.");

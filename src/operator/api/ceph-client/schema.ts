@@ -33,7 +33,7 @@ export const clientSpec = z
         }),
       )
       .describe(
-        "Secret in which the key is stored. Defaults to `rook-ceph-client-` and the name of the CephClient.",
+        "Secret in which the key is stored. Defaults to `rook-ceph-client-` followed by the name of the CephClient.",
       )
       .optional()
       .meta(acts("reported")),
@@ -61,7 +61,7 @@ export const clientSpec = z
               .meta(acts("fixed")),
             keyType: oneOf(
               ["", "aes", "aes256k"],
-              "Type of the key. Kernels before 7.0 require aes. An existing key changes its type only with keyRotationPolicy KeyGeneration.",
+              "Type of the key. Linux kernels older than 7.0 require `aes`. The type of an existing key changes only if `keyRotationPolicy` is `KeyGeneration`.",
             ).meta(acts("fixed")),
           })
           .meta(

@@ -245,7 +245,7 @@ function checkStorage(storage: NormalizedClusterSpec["storage"], add: Add): void
       add(
         `${path}.name`,
         node.name,
-        "it must be the name of a node, or the value of its label kubernetes.io/hostname",
+        "it must be the name of a node, or the value of its label `kubernetes.io/hostname`",
       );
     else if (seen.has(node.name))
       add(

@@ -9,7 +9,7 @@ export const cosiDriverSpec = z
   .object({
     deploymentStrategy: oneOf(
       ["Never", "Auto", "Always"],
-      "When the driver runs. Auto means while a CephObjectStore exists. Defaults to Never.",
+      "When the driver runs. With `Auto`, it runs while a CephObjectStore exists. Defaults to `Never`.",
     ).meta(acts("reset")),
     image: text("Image of the driver.").meta(acts("reset")),
     objectProvisionerImage: text("Image of COSI's sidecar.").meta(acts("reset")),

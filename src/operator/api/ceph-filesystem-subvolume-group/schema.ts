@@ -53,7 +53,7 @@ export const groupSpec = z
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe(
-        "ID of the group for the clusterID of StorageClasses. Defaults to an ID derived from its names.",
+        "ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to an ID derived from its names.",
       )
       .optional()
       .meta(acts("fixed")),
@@ -79,7 +79,9 @@ export const groupStatus = z
     ...childStatusFields,
     info: z
       .object({
-        clusterID: text("ID of the group for the clusterID of StorageClasses."),
+        clusterID: text(
+          "ID by which StorageClasses refer to the group, in their parameter `clusterID`.",
+        ),
         pinning: text("MDS pinning of the group, such as `distributed=1`."),
       })
       .describe("Information about the group.")

@@ -10,12 +10,12 @@ import { poolFields, statusCheck } from "../shared/pool-schema.ts";
 /** A pool with a name. */
 const namedPool = z.object({
   name: text(
-    "Name of the pool. The operator prefixes it with the file system's name unless preservePoolNames is set.",
+    "Name of the pool. The operator prefixes it with the file system's name unless `preservePoolNames` is set.",
   ).meta(acts("fixed")),
   ...poolFields,
   application: poolFields.application
     .meta({ support: "none", usual: "cephfs" })
-    .describe("No effect: these pools always have the application cephfs."),
+    .describe("No effect: these pools always have the application `cephfs`."),
 });
 
 const factor = (description: string) =>
@@ -30,10 +30,10 @@ const metadataServer = z
       .meta({ onRemoval: "fixed" }),
     activeStandby: flag("Run a standby-replay MDS for each rank, for faster failover."),
     cacheMemoryLimitFactor: factor(
-      "Ratio of the memory limit that the MDS cache may use. Defaults to 0.5.",
+      "Fraction of the memory limit that the MDS cache may use. Defaults to 0.5.",
     ),
     cacheMemoryRequestFactor: factor(
-      "Ratio of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.",
+      "Fraction of the memory request that the MDS cache may use if there is no memory limit. Defaults to 0.8.",
     ),
     placement: placement.describe("Scheduling constraints of the MDSs.").nullable().optional(),
     resources: resources
@@ -64,7 +64,7 @@ const mirroring = z
     peers: z
       .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
       .describe(
-        "The peer to which snapshots are copied. Removing it here leaves it a peer in Ceph.",
+        "The peer to which snapshots are copied. If you remove the peer here, it remains a peer in Ceph.",
       )
       .nullable()
       .optional()
@@ -72,7 +72,7 @@ const mirroring = z
     snapshotSchedules: z
       .array(schedule)
       .describe(
-        "Snapshot schedules. A directory that is named here has no others; one that is not keeps its own.",
+        "Snapshot schedules. If you list a directory here, the operator removes its other schedules. Directories that you do not list keep their schedules.",
       )
       .optional()
       .meta({ onRemoval: "kept" }),
@@ -84,7 +84,7 @@ const mirroring = z
         }),
       )
       .describe(
-        "Retention of scheduled snapshots. Directories and periods that are not named here keep theirs.",
+        "Retention of scheduled snapshots. Directories and periods that you do not list keep their current retention.",
       )
       .optional()
       .meta({ onRemoval: "kept" }),
@@ -104,7 +104,7 @@ export const filesystemSpec = z
     dataPools: z
       .array(namedPool)
       .describe(
-        "The data pools. Files go to the first one unless their directory's layout names another. Pools can be added, but not removed.",
+        "The data pools. Files are stored in the first pool, unless the layout of their directory specifies another pool. Pools can be added, but not removed.",
       )
       .nullable()
       .meta({ onRemoval: "reported" }),
@@ -116,7 +116,7 @@ export const filesystemSpec = z
       "Deleting the CephFilesystem removes only its MDSs; the file system is kept in Ceph.",
     ).meta(acts("reset")),
     preservePoolsOnDelete: flag(
-      "Deleting the CephFilesystem keeps its pools. Ceph refuses them for a new file system.",
+      "Deleting the CephFilesystem keeps its pools. Ceph refuses to use these pools for a new file system.",
     ).meta(acts("reset")),
     mirroring,
     statusCheck: statusCheck.meta(acts("reset")),

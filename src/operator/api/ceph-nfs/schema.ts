@@ -99,7 +99,7 @@ export const nfsSpec = z
           .optional(),
         imagePullPolicy: oneOf(
           ["IfNotPresent", "Always", "Never", ""],
-          "Pull policy of the image. Defaults to the CephCluster's.",
+          "Pull policy of the image. Defaults to the CephCluster's setting.",
         ),
         livenessProbe: probeSettings.describe("Liveness probe of the servers.").optional(),
       })

@@ -18,7 +18,7 @@ export const nvmeofSpec = z
       .describe("Number of gateways. Each has its own Service.")
       .meta(acts("fixed")),
     group: fixed("group", { minLength: 1 })
-      .describe("Name of the group of gateways, which serve the same subsystems.")
+      .describe("Name of the gateway group. All gateways of a group serve the same subsystems.")
       .meta(acts("fixed")),
     pool: z
       .string()
@@ -31,7 +31,7 @@ export const nvmeofSpec = z
       .min(1)
       .max(1024)
       .describe(
-        "Image of the gateways. Defaults to Ceph's option mgr/cephadm/container_image_nvmeof.",
+        "Image of the gateways. Defaults to Ceph's option `mgr/cephadm/container_image_nvmeof`.",
       )
       .optional()
       .meta(acts("reset")),

@@ -17,9 +17,9 @@ export const realmSpec = z
         "Pull the realm from another Ceph cluster, with the keys in the Secret `<name>-keys`, instead of creating it.",
       )
       .optional(),
-    defaultRealm: flag("Make this the realm that radosgw-admin uses without `--rgw-realm`.").meta(
-      acts("kept"),
-    ),
+    defaultRealm: flag(
+      "Make this realm the default. `radosgw-admin` uses the default realm if you omit `--rgw-realm`.",
+    ).meta(acts("kept")),
   })
   .describe("Desired state of the realm.")
   .default({});
@@ -35,7 +35,7 @@ export const realmCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectrealms",
   shortNames: ["cephor"],
   description:
-    "A realm of RGW: one namespace of users and buckets, which the zones of several Ceph clusters can share.",
+    "A realm of RGW: a set of users and buckets that the zones of several Ceph clusters can share.",
   spec: realmSpec,
   status: realmStatus,
 };

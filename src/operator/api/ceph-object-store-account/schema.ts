@@ -18,7 +18,7 @@ export const storeAccountSpec = z
       .meta(acts("reset")),
     accountID: fixed("accountID", { minLength: 20, maxLength: 20, pattern: "^RGW\\d{17}$" })
       .describe(
-        "Id of the account: RGW and 17 digits. By default, it follows from the UID of the object.",
+        "ID of the account: `RGW` followed by 17 digits. By default, the operator derives it from the UID of the object.",
       )
       .optional()
       .meta(acts("fixed")),

@@ -43,7 +43,7 @@ export const storeUserSpec = z
   .object({
     store: text("Name of the CephObjectStore.").meta(acts("fixed")),
     clusterNamespace: text(
-      "Namespace of the CephObjectStore, which must list this one in `allowUsersInNamespaces`.",
+      "Namespace of the CephObjectStore. The store must list the user's namespace in `allowUsersInNamespaces`.",
     ).meta(acts("fixed")),
     displayName: text(
       "Name under which RGW shows the user. Defaults to the name of the object.",
@@ -74,7 +74,7 @@ export const storeUserSpec = z
       .array(z.enum(["read", "write", "delete"]))
       .meta({ minItems: 0, maxItems: 3, "x-kubernetes-list-type": "set" })
       .describe(
-        "Operations that the user may run. Defaults to all three; an empty list allows none.",
+        "Operations that the user may run. By default, the user can read, write and delete. An empty list allows none.",
       )
       .optional()
       .meta(acts("reset")),
@@ -86,7 +86,7 @@ export const storeUserSpec = z
         }),
       )
       .describe(
-        "All keys of the user, from Secrets in its namespace. By default, RGW generates one.",
+        "All keys of the user, from Secrets in its namespace. By default, RGW generates one key.",
       )
       .optional()
       .meta(acts("kept")),
@@ -94,14 +94,16 @@ export const storeUserSpec = z
       .string()
       .meta({ minLength: 1, maxLength: 2048, pattern: "^[a-zA-Z0-9._-]+$" })
       .describe(
-        "Placement of the store for the user's new buckets. Changing it without `defaultStorageClass` resets the class.",
+        "Placement target for the user's new buckets. If you change it and do not set `defaultStorageClass`, the storage class is reset.",
       )
       .optional()
       .meta(acts("kept")),
     defaultStorageClass: z
       .string()
       .meta({ minLength: 1, maxLength: 2048 })
-      .describe("Storage class of that placement for the objects in the user's new buckets.")
+      .describe(
+        "Storage class, within `defaultPlacement`, for the objects in the user's new buckets.",
+      )
       .optional()
       .meta(acts("kept")),
     secretTemplate: z
@@ -120,7 +122,9 @@ export const storeUserSpec = z
           .describe("Name of the object."),
       })
       .meta(neverChanged("accountRef"))
-      .describe("CephObjectStoreAccount in the same namespace to which a new user belongs.")
+      .describe(
+        "The CephObjectStoreAccount to which a new user belongs. It must be in the same namespace.",
+      )
       .optional()
       .meta(acts("fixed")),
   })

@@ -27,10 +27,10 @@ export const gateway = z
       format: "int32",
     }).nullable(),
     sslCertificateRef: text(
-      "Secret with the certificate: of type kubernetes.io/tls, or with key, certificate and chain as PEM in its key `cert`.",
+      "Secret with the certificate. Either it has the type `kubernetes.io/tls`, or its entry `cert` contains the private key, the certificate and the chain in PEM format.",
     ).nullable(),
     caBundleRef: text(
-      "Secret whose key `cabundle` has the CAs that the RGWs trust when they call other servers.",
+      "Secret with the CA certificates that the RGWs trust when they call other servers. The certificates must be in its entry `cabundle`.",
     ).nullable(),
     instances: whole("Number of RGW Pods. Defaults to 1.", { format: "int32" }).nullable(),
     placement: placement.describe("Scheduling constraints of the RGWs.").nullable().optional(),
@@ -55,7 +55,7 @@ export const gateway = z
       .optional(),
     dashboardEnabled: flag("Let Ceph's dashboard manage this store. Defaults to true.").nullable(),
     disableMultisiteSyncTraffic: flag(
-      "These RGWs only serve clients; those of another store replicate the zone.",
+      "Use these RGWs only for clients. The RGWs of another store must then replicate the zone.",
     ),
     externalRgwEndpoints: z
       .array(
@@ -76,7 +76,7 @@ export const gateway = z
     }),
     rgwConfigFromSecret: z
       .record(z.string(), secretKey)
-      .describe("Like rgwConfig, with values from Secrets.")
+      .describe("Like `rgwConfig`, but the values come from Secrets.")
       .nullable()
       .optional()
       .meta({ onRemoval: "reported" }),
@@ -85,7 +85,7 @@ export const gateway = z
     ),
     additionalVolumeMounts: z
       .array(volumeMount)
-      .describe("Volumes with files that options of the RGWs name.")
+      .describe("Additional volumes for the RGWs, with files that their options refer to.")
       .optional(),
     opsLogSidecar: z
       .object({ resources: resources.describe("Requests and limits of the container.").optional() })

@@ -22,7 +22,7 @@ const rgwPool = z.object({
   ...poolFields,
   application: poolFields.application
     .meta({ support: "none", usual: "rgw" })
-    .describe("No effect: these pools always have the application rgw."),
+    .describe("No effect: these pools always have the application `rgw`."),
 });
 
 const keystone = z.object({
@@ -30,7 +30,7 @@ const keystone = z.object({
   serviceUserSecretName: z
     .string()
     .describe(
-      "Secret with the OpenStack variables of the user as which the RGWs call Keystone: OS_USERNAME, OS_PASSWORD …",
+      "Secret with the credentials that the RGWs use to call Keystone. Its entries are OpenStack variables, such as `OS_USERNAME` and `OS_PASSWORD`.",
     )
     .meta(acts("reported")),
   acceptedRoles: z
@@ -51,14 +51,16 @@ const protocols = z.object({
     .array(
       z.enum(["s3", "s3website", "swift", "swift_auth", "admin", "sts", "iam", "notifications"]),
     )
-    .describe("The APIs that the RGWs serve. Defaults to all. Users and claims require admin.")
+    .describe(
+      "The APIs that the RGWs serve. Defaults to all. CephObjectStoreUsers and bucket claims require the API `admin`.",
+    )
     .nullable()
     .optional()
     .meta(acts("reset")),
   s3: z
     .object({
-      enabled: flag("Deprecated; use enableAPIs instead.").nullable().meta(acts("reset")),
-      authUseKeystone: flag("Keystone checks the keys of S3 requests.")
+      enabled: flag("Deprecated; use `enableAPIs` instead.").nullable().meta(acts("reset")),
+      authUseKeystone: flag("Let Keystone check the keys of S3 requests.")
         .nullable()
         .meta(acts("reported")),
     })
@@ -96,7 +98,7 @@ const tlsNames = (description: string) =>
   z.array(z.string()).max(1000).describe(description).optional().meta(acts("reset"));
 
 const security = z.object({
-  kms: vault("The Vault with the keys that clients name in their requests (SSE-KMS)."),
+  kms: vault("The Vault server with the keys that clients specify in their requests (SSE-KMS)."),
   s3: vault("The Vault in which the RGWs manage keys themselves (SSE-S3)."),
   keyRotation: z
     .object({
@@ -171,7 +173,9 @@ export const objectStoreSpec = z
       .optional(),
     zone: z
       .object({ name: z.string().describe("Name of a CephObjectZone in this namespace.") })
-      .describe("The multisite zone that the RGWs serve. The zone then has the pools.")
+      .describe(
+        "The multisite zone that the RGWs serve. The pools then belong to the CephObjectZone.",
+      )
       .nullable()
       .optional()
       .meta(acts("reset")),
@@ -196,7 +200,7 @@ export const objectStoreSpec = z
     ).meta(acts("reset")),
     hosting: hosting.describe("DNS names of the store.").nullable().optional().meta(acts("reset")),
     defaultRealm: flag(
-      "Make the store's realm Ceph's default, which radosgw-admin uses without options.",
+      "Make the store's realm the default realm in Ceph. `radosgw-admin` uses the default realm if you specify none.",
     ).meta(acts("kept")),
   })
   .meta(

@@ -11,7 +11,7 @@ const pool = (description: string) =>
       ...poolFields,
       application: poolFields.application
         .meta({ support: "none", usual: "rgw" })
-        .describe("No effect: these pools always have the application rgw."),
+        .describe("No effect: these pools always have the application `rgw`."),
     })
     .describe(description)
     .nullable()
@@ -55,7 +55,7 @@ export const zoneCrd: Readonly<CrdDefinition> = {
   plural: "cephobjectzones",
   shortNames: ["cephoz"],
   description:
-    "A zone of RGW: the pools of one Ceph cluster with a copy of its zonegroup's objects.",
+    "A zone of RGW: the pools in which one Ceph cluster stores its copy of a zonegroup's objects.",
   spec: zoneSpec,
   status: zoneStatus,
 };

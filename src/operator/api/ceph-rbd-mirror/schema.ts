@@ -11,7 +11,7 @@ export const rbdMirrorSpec = z
     count: z
       .int()
       .meta({ minimum: 1 })
-      .describe("Number of rbd-mirror daemons. They share the images among them.")
+      .describe("Number of rbd-mirror daemons. Each daemon copies a share of the images.")
       .meta(acts("fixed")),
     peers: z
       .object({
@@ -20,7 +20,7 @@ export const rbdMirrorSpec = z
         ),
       })
       .describe(
-        "Deprecated; use mirroring.peers of a CephBlockPool. Removing a peer here leaves it a peer in Ceph.",
+        "Deprecated; use `mirroring.peers` of a CephBlockPool. If you remove a peer here, it remains a peer in Ceph.",
       )
       .nullable()
       .optional()

@@ -20,11 +20,13 @@ export const claimSpec = z
   .object({
     storageClassName: text("StorageClass that names the object store.").meta(acts("fixed")),
     bucketName: text(
-      "Name of the bucket. The operator sets it if the name is generated, or in the StorageClass.",
+      "Name of the bucket. The operator sets this field if it generates the name, or if the StorageClass specifies the name.",
     ).meta(acts("fixed")),
-    generateBucketName: text("Beginning of a generated name for the bucket.").meta(acts("fixed")),
+    generateBucketName: text("Prefix from which the operator generates the bucket's name.").meta(
+      acts("fixed"),
+    ),
     additionalConfig: anyMap<unknown>(
-      "`maxObjects` and `maxSize`; if the operator allows them, also `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, `bucketObjectLock`, and for a new bucket `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed.",
+      "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the same applies to `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed.",
     ).meta(acts("reset")),
     objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(
       acts("fixed"),
@@ -42,7 +44,7 @@ export const bucketSpec = z
   .object({
     storageClassName: text("StorageClass of the claim.").meta(acts("fixed")),
     reclaimPolicy: text(
-      "Delete or Retain: what happens to the bucket when the claim is deleted.",
+      "`Delete` or `Retain`: what happens to the bucket when the claim is deleted.",
     ).meta(acts("fixed")),
     claimRef: anyMap<string>("The claim.").meta(acts("fixed")),
     endpoint: z
@@ -77,7 +79,7 @@ export const claimCrd: Readonly<CrdDefinition> = {
   plural: "objectbucketclaims",
   shortNames: ["obc", "obcs"],
   description:
-    "A request for a bucket, whose address and keys go to a ConfigMap and a Secret of the same name.",
+    "A request for a bucket. The operator writes the bucket's address to a ConfigMap and its keys to a Secret, both with the claim's name.",
   columns: [
     column("Bucket", "string", ".spec.bucketName", "wide"),
     ...phaseAndAge,

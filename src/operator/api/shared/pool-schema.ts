@@ -16,7 +16,7 @@ const replicated = z
       .number()
       .min(0)
       .describe(
-        "Ratio of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.",
+        "Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.",
       )
       .optional()
       .meta(acts("reported")),
@@ -24,12 +24,12 @@ const replicated = z
       minimum: 1,
     }).meta(acts("reported")),
     subFailureDomain: text(
-      "Failure domain for the replicas within one failure domain. Defaults to host.",
+      "Failure domain for the replicas within one failure domain. Defaults to `host`.",
     ).meta(acts("reported")),
     hybridStorage: z
       .object({ primaryDeviceClass: classOf("first"), secondaryDeviceClass: classOf("other") })
       .describe(
-        "Store the first replica on a different device class than the others. It can share its failure domain with one of them.",
+        "Store the first replica on a different device class than the others. The first replica can be in the same failure domain as one of the others.",
       )
       .nullable()
       .optional()
@@ -92,7 +92,7 @@ const noImages = "No effect: only the pool of a CephBlockPool contains RBD image
 export const mirrorSchedules = z
   .array(schedule)
   .describe(
-    "Schedules for mirror snapshots; the operator removes all others. Without this field, Ceph keeps those that it has.",
+    "Schedules for mirror snapshots. The operator removes all schedules that are not listed here. If you omit the field, Ceph keeps its existing schedules.",
   )
   .optional()
   .meta({ onRemoval: "reported" });
@@ -103,11 +103,11 @@ export const mirroring = z
     enabled: flag("Mirror the pool to another cluster."),
     mode: oneOf(
       ["pool", "image", "init-only"],
-      "What to mirror: every image with a journal (pool), selected images (image), or only RADOS namespaces (init-only).",
+      "What to mirror. `pool` mirrors every image that has a journal, `image` mirrors selected images, and `init-only` mirrors only RADOS namespaces.",
     ),
     peers: z
       .object({ secretNames: texts("Names of the Secrets with the peers' bootstrap tokens.") })
-      .describe("The peer clusters. Removing one here leaves it a peer in Ceph.")
+      .describe("The peer clusters. If you remove a peer here, it remains a peer in Ceph.")
       .nullable()
       .optional()
       .meta({ onRemoval: "kept" }),
@@ -151,7 +151,7 @@ const quotas = z
     }),
   })
   .describe(
-    "Quotas of the pool. Removing a quota here leaves it set in Ceph, and the status reports it; 0 clears it.",
+    "Quotas of the pool. If you remove a quota here, it remains set in Ceph, and the status reports it. To clear a quota, set it to 0.",
   )
   .nullable()
   .optional()
@@ -162,11 +162,11 @@ const quotas = z
  */
 export const poolFields = {
   failureDomain: text(
-    "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to host.",
+    "CRUSH bucket type over which replicas or chunks are spread: osd, host, rack, zone … Defaults to `host`.",
   ).meta(acts("reported")),
   crushRoot: z
     .string()
-    .describe("CRUSH root of the pool. Defaults to the CephCluster's.")
+    .describe("CRUSH root of the pool. Defaults to the CephCluster's setting.")
     .nullable()
     .optional()
     .meta(acts("reported")),
@@ -179,7 +179,7 @@ export const poolFields = {
   enableCrushUpdates: z
     .boolean()
     .describe(
-      "Change the CRUSH rule of an existing pool when failureDomain or deviceClass changes. Ceph then moves its data.",
+      "Change the CRUSH rule of an existing pool when `failureDomain` or `deviceClass` changes. Ceph then moves the pool's data.",
     )
     .nullable()
     .optional()
@@ -188,14 +188,14 @@ export const poolFields = {
   erasureCoded,
   compressionMode: z
     .enum(["none", "passive", "aggressive", "force", ""])
-    .describe("Deprecated; use the parameter compression_mode instead.")
+    .describe("Deprecated; use the parameter `compression_mode` instead.")
     .nullable()
     .optional()
     .meta(acts("reported")),
   parameters: z
     .record(z.string(), z.string())
     .describe(
-      "Pool settings by name, as for `ceph osd pool set`. Removing one here leaves it set in Ceph; the status reports how to clear it.",
+      "Pool settings by name, as for `ceph osd pool set`. If you remove a setting here, it remains set in Ceph, and the status says how to clear it.",
     )
     .nullable()
     .optional()

@@ -15,7 +15,7 @@ export const clusterReasons = {
   },
   ImportInvalid: {
     meaning:
-      "an imported object of an external cluster has an invalid entry, or the cluster refuses the key, or it has another fsid",
+      "the objects that you have imported from an external cluster do not work. One of these is the cause: an object has an invalid entry, the external cluster refuses the key, or the external cluster has a different fsid",
     helps: "correct the entry that the message names, or export and apply the objects again",
   },
   InvalidSpec: commonReasons.InvalidSpec,
@@ -24,12 +24,12 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the spec requests a change that the operator does not support: it no longer describes a cluster that is in stretch mode",
+      "the cluster is in stretch mode, but the spec no longer describes a stretch cluster. The operator does not support this change",
     helps: "restore `mon.stretchCluster`, or [leave stretch mode](../sites/stretch.md#limits)",
   },
   EnablingStretchMode: {
     meaning:
-      "the operator enables stretch mode, or the zones of the OSDs or the existing pools do not allow it",
+      "either the operator is enabling stretch mode, or it cannot do so because of the OSDs' zones or the existing pools",
     helps: "follow the message ([stretch clusters](../sites/stretch.md))",
   },
   IdentityMissing: {
@@ -40,27 +40,27 @@ export const clusterReasons = {
   },
   DetectingVersion: {
     meaning:
-      "a Job detects which Ceph version the image contains; before an update, one also runs the image on each node with daemons",
+      "a Job is detecting which Ceph version the image contains. Before an update, a Job also runs the image on each node that has daemons",
     helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
   },
   UnsupportedVersion: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the image contains a Ceph version older than 18.2; or, without `allowUnsupported`, one that is newer than 20.2, known to damage data, or from 18.2.0 to 18.2.3, whose official images do not have Python 3.9",
+      "the operator does not support the Ceph version in the image. It always refuses versions older than 18.2. Unless `allowUnsupported` is set, it also refuses versions newer than 20.2, versions that are known to damage data, and 18.2.0 to 18.2.3. The official images of 18.2.0 to 18.2.3 do not have Python 3.9",
     helps: "choose another image",
   },
   DowngradeRefused: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the image contains an older Ceph version than some daemons run; the operator changes nothing, and each daemon keeps its version",
+      "the Ceph version in the image is older than the version that some daemons run. The operator changes nothing, and each daemon keeps its version",
     helps:
       "set the newer image again, also if Helm or Flux has rolled it back during an update; within one release, `allowUnsupported` tries the downgrade anyway",
   },
   UpgradeRefused: {
     meaning:
-      "the update cannot start: Ceph's health is HEALTH_ERR, the update would skip more than one release, Ceph still allows OSDs of a release that is too old (`require_osd_release`) or does not report that, this update is known to fail, or only the Helm chart's default image asks for a new major version",
+      "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail. (5) The new major version comes only from the Helm chart's default image",
     helps:
       "fix what the message names, update in two steps, or set the chart's value `cephImage.tag`",
   },
@@ -68,13 +68,13 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "fewer nodes than `mon.count` can take a mon, or none can take a mon that the spec no longer allows on its node, or that has the annotation `mon.rook.io/replace`; the message names the reason for each other node",
+      "too few nodes can run a mon. Either there are fewer suitable nodes than `mon.count`, or no node is available for a mon that has to move. A mon has to move if the spec no longer allows it on its node, or if it has the annotation `mon.rook.io/replace`. The message says why each of the other nodes is unsuitable",
     helps:
       "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
   },
   NodeDrained: {
     meaning:
-      "a node is cordoned, and daemons that cannot run elsewhere are down; or Ceph refuses to remove the flag `noout` after a drain",
+      "a node is cordoned, so the daemons that can run only on that node are down. This reason also appears if Ceph refuses to remove the flag `noout` after a drain",
     helps:
       "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshoot/stuck.md))",
   },
@@ -90,7 +90,7 @@ export const clusterReasons = {
   },
   ReplacingMon: {
     meaning:
-      "a mon is lost, has the annotation `mon.rook.io/replace`, or uses another network or node than the spec now requests ([mons](../develop/safety.md#mons)); a new mon is joining to replace it",
+      "a new mon is joining to replace [another mon](../develop/safety.md#mons). One of these is the cause: the old mon is lost, it has the annotation `mon.rook.io/replace`, or its network or node no longer matches the spec",
     helps: "nothing, unless the message names a problem of the new mon",
   },
   RemovingMon: {
@@ -100,7 +100,8 @@ export const clusterReasons = {
   },
   MonFailoverBlocked: {
     severity: "fault",
-    meaning: "a mon is lost, but no node can take a new one, or the mons have no majority",
+    meaning:
+      "a mon is lost, and the operator cannot replace it. Either no node can run a new mon, or the mons have no majority",
     helps:
       "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshoot/daemons.md))",
   },
@@ -113,19 +114,20 @@ export const clusterReasons = {
   },
   CephUnreachable: {
     meaning:
-      "a Secret with a key is missing, and the operator can only restore the key from Ceph, whose mons do not answer; or the mons refuse the admin key",
+      "there are two cases. In the first, a Secret with a key is missing, and the operator cannot restore the key from Ceph because the mons do not answer. In the second, the mons refuse the admin key",
     helps: "bring the mons back; if they refuse the key, run `jackdaw recover`",
   },
   ConfiguringCeph: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing; if the option is in section `global` or `osd`, the operator creates no OSD meanwhile. Or the mons do not yet create keys for the CSI drivers",
+      "Ceph's configuration is not complete. One of these is the cause: Ceph refuses a value in `cephConfig`, a Secret in `cephConfigFromSecret` is missing, or the mons cannot create keys for the CSI drivers yet. If the affected option is in the section `global` or `osd`, the operator creates no OSD until you fix it",
     helps:
       "correct the value or create the Secret that the message names; for the keys, wait some seconds",
   },
   StartingMgrs: {
-    meaning: "no mgr is active, a mgr has not run with its present Pod yet, or a module is loading",
+    meaning:
+      "the mgrs are not ready. One of these is the cause: no mgr is active, a mgr has not started in its current Pod yet, or a module is loading",
     helps: "the message names the mgr and its problem",
   },
   UpdatingMgrs: {
@@ -135,7 +137,7 @@ export const clusterReasons = {
   },
   RotatingKeys: {
     meaning:
-      "the operator replaces the keys that `security.cephx` requests; daemons restart in the order of an update",
+      "the operator is rotating keys, as `security.cephx` requests. The daemons restart in the same order as during an update",
     helps: "wait; the message says which keys are left",
   },
   PreparingOSDs: {
@@ -146,7 +148,7 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "an encrypted device set needs `security.kms`, which is invalid or names a provider other than Vault; the operator creates no OSD there and keeps existing ones",
+      "an encrypted device set needs `security.kms`, but that field is invalid, or specifies a provider other than Vault. The operator creates no OSD in this device set, and keeps the existing OSDs",
     helps: "correct the field that the message names",
   },
   DaemonsNotSupported: commonReasons.DaemonsNotSupported,
@@ -158,7 +160,8 @@ export const clusterReasons = {
   },
   NoUsableDevices: {
     severity: "fault",
-    meaning: "the spec selects devices, but no node, or no empty device",
+    meaning:
+      "the spec selects devices, but the operator cannot use any. Either the spec selects no node, or no selected device is empty",
     helps:
       "attach an empty disk of at least 5 GiB; the message names the reason for each node or device, or the missing field",
   },
@@ -169,25 +172,26 @@ export const clusterReasons = {
   },
   StartingOSDs: {
     meaning:
-      "an OSD is not up and in: it is new, Ceph has yet to mark it out, or a replica is missing",
+      "an OSD is not both `up` and `in`, and the operator waits for it. One of these is the cause: the OSD is new, Ceph has not marked it `out` yet, or a replica is missing",
     helps: "the message names the OSD, its node and its problem",
   },
   UpdatingOSDs: {
-    meaning: "the operator updates the OSDs in batches of one failure domain",
+    meaning:
+      "the operator is updating the OSDs in batches. All OSDs of a batch are in the same failure domain",
     helps:
       "the message says what the next OSD waits for; fix the problem that it names, if there is one",
   },
   StartingCrashCollectors: {
     meaning:
-      "a crash collector is starting, in a new cluster or at the end of an update; one that restarts later or cannot run does not keep the cluster from Ready, whose message names the problem",
+      "a crash collector is starting, in a new cluster or at the end of an update. If a crash collector restarts later or cannot run, the cluster is still Ready, and its status message describes the problem",
     helps: "wait",
   },
   StartingLogCollectors: {
-    meaning: "a log collector is starting; as for StartingCrashCollectors",
+    meaning: "a log collector is starting. The rules of `StartingCrashCollectors` also apply here",
     helps: "wait",
   },
   StartingExporters: {
-    meaning: "an exporter is starting; as for StartingCrashCollectors",
+    meaning: "an exporter is starting. The rules of `StartingCrashCollectors` also apply here",
     helps: "wait",
   },
   ...profileReasons,
@@ -228,7 +232,7 @@ export const deletionReasons = {
   // unlike PersistentVolumes, see VolumesExist
   ObjectHasDependents: {
     meaning:
-      "`DeletionIsBlocked=True`: other ceph.rook.io objects in its namespace depend on it; the message lists and counts them",
+      "`DeletionIsBlocked=True`: other `ceph.rook.io` objects in the namespace depend on the CephCluster; the message lists and counts them",
     helps: `${cancelDeletion}; delete them only if nobody needs their data; the cluster serves them meanwhile`,
   },
   VolumesExist: {
@@ -238,7 +242,7 @@ export const deletionReasons = {
   },
   DependentsUnknown: {
     meaning:
-      "`DeletionIsBlocked=True`: the API server does not tell whether other objects depend on the cluster. `Unknown`: it does not tell either whether the clean-up has started, and the operator does nothing until it does",
+      "the operator cannot find out from the API server whether other objects depend on the cluster, so `DeletionIsBlocked` is `True`. If the operator also cannot find out whether the clean-up has started, the condition is `Unknown`, and the operator does nothing until the API server answers",
     helps:
       "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
   },
@@ -263,7 +267,8 @@ export const clusterEvents = {
   },
   MonAdded: {
     type: "Normal",
-    meaning: "the operator added a mon because `mon.count` requests more, or to replace one",
+    meaning:
+      "the operator added a mon because `mon.count` requests more mons, or to replace another mon",
     helps: "–",
   },
   MonFailover: {
@@ -286,7 +291,8 @@ export const clusterEvents = {
   },
   OSDMoved: {
     type: "Normal",
-    meaning: "the operator starts an OSD on the node that has its disk now, and Ceph moves data",
+    meaning:
+      "the operator starts an OSD on another node, because the OSD's disk is now in that node. Ceph then moves data",
     helps: "wait until Ceph has moved the data",
   },
   OSDRemoved: {
@@ -297,7 +303,7 @@ export const clusterEvents = {
   NodeFenced: {
     type: "Warning",
     meaning:
-      "Ceph refuses the clients of a [dead node](../troubleshoot/dead-nodes.md), and the operator has taken it out of service",
+      "Ceph refuses the clients of a [dead node](../troubleshoot/dead-nodes.md), and the operator has marked the node as out of service",
     helps: "repair the node, and boot it",
   },
   NodeUnfenced: {
@@ -307,7 +313,8 @@ export const clusterEvents = {
   },
   EvenMonCount: {
     type: "Warning",
-    meaning: "`mon.count` is even, which tolerates no more failures than one mon less",
+    meaning:
+      "`mon.count` is even. Such a cluster tolerates no more failures than a cluster with one mon fewer",
     helps: "–",
   },
   InvalidSpec: { type: "Warning", meaning: "a field of the spec has an invalid value", helps: "–" },
@@ -330,7 +337,7 @@ export const clusterEvents = {
   CleanedUp: {
     type: "Normal",
     meaning:
-      "a node was cleaned; the message lists wiped devices and removed directories; one event for each node, once all are clean",
+      "the operator has cleaned a node. The message lists the wiped devices and the removed directories. The operator sends one event for each node, after all nodes are clean",
     helps: "–",
   },
 } as const satisfies EventMeanings;

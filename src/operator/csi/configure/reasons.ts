@@ -4,7 +4,7 @@ import type { Meanings } from "../../reconciler/status/meanings.ts";
 export const profileReasons = {
   ClusterIdTaken: {
     meaning:
-      "another object has the same `clusterID`, so the CSI drivers would create its volumes in the wrong place; or the ClientProfile of that name is still being deleted",
+      "the `clusterID` is in use. Either another object has the same `clusterID`, or the ClientProfile with that name is still being deleted. If two objects shared a `clusterID`, the CSI drivers would create volumes in the wrong place",
     helps: "delete the object that the message names, or create this one with another `clusterID`",
   },
 } as const satisfies Meanings;

@@ -18,7 +18,7 @@ import { triggerByClaims } from "./triggers.ts";
 const child = defineChildKind<CephBucketNotification, NotificationReason>({
   kind: CephBucketNotification,
   about:
-    "A notification on the bucket of each ObjectBucketClaim in its namespace with the label `bucket-notification-<name>: <name>`. Removing the label, or deleting the object, removes it from the bucket. Other notifications of a bucket are kept.",
+    "This object adds a notification to the bucket of each ObjectBucketClaim that is in the same namespace and has the label `bucket-notification-<name>: <name>`. If you remove the label or delete the object, the operator removes the notification from the bucket. Other notifications of a bucket are kept.",
   crd: async () => (await import("../../api/ceph-bucket-notification/schema.ts")).notificationCrd,
   reasons: notificationReasons,
   isDependent: true,

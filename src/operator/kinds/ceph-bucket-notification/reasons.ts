@@ -15,7 +15,7 @@ export const notificationReasons = {
   },
   NotificationRefused: {
     meaning:
-      "a labelled bucket claim is in another store than the topic, its user may not change the bucket, or RGW does not know an event",
+      "the operator cannot add the notification to the bucket of a labelled bucket claim. One of these is the cause: the claim and the topic are in different stores, the claim's user is not allowed to change the bucket, or RGW does not know one of the event types",
     helps: "follow the message; the other claims get the notification",
   },
 } as const satisfies Meanings;

@@ -7,16 +7,16 @@ export const topicReasons = {
   ...storeReasons,
   TopicTaken: {
     meaning:
-      "an older CephBucketTopic of any namespace, or another S3 user, has a topic of this name in the store's realm",
+      "a topic with this name already exists in the store's realm. It belongs to an older CephBucketTopic, which can be in any namespace, or to another S3 user",
     helps: "choose another name",
   },
   SecretMissing: {
     meaning:
-      "the Secret with the user or password for Kafka does not exist, does not contain the key, or has the type `kubernetes.io/rook`",
+      "the operator cannot use the Secret with the user or password for Kafka. One of these is the cause: the Secret does not exist, it does not contain the key, or it has the type `kubernetes.io/rook`",
     helps: "create it in the topic's namespace, with the type `Opaque`",
   },
   TopicRefused: {
-    meaning: "RGW refuses the topic, usually because a password would reach it without TLS",
+    meaning: "RGW refuses the topic, usually because a password would be sent to RGW without TLS",
     helps: "follow the message",
   },
 } as const satisfies Meanings;

@@ -10,7 +10,7 @@ import { removeClient } from "./remove.ts";
 export const clientKind = defineChildKind<CephClient, ClientReason>({
   kind: CephClient,
   about:
-    "A Ceph user `client.<name>` with the capabilities in `caps`, and its key in the Secret `rook-ceph-client-<object's name>` (keys `<name>`, `userID`, `userKey`). Deleting it removes the user from Ceph, unless another CephClient manages the same user.",
+    "A CephClient creates the Ceph user `client.<name>` with the capabilities in `caps`. The operator stores the user's key in the Secret `rook-ceph-client-<object's name>`, which has the entries `<name>`, `userID` and `userKey`. If you delete the CephClient, the operator removes the user from Ceph, unless another CephClient manages the same user.",
   crd: async () => (await import("../../api/ceph-client/schema.ts")).clientCrd,
   reasons: clientReasons,
   isDependent: true,

@@ -11,7 +11,7 @@ import { reconcileDriver, stopDriver } from "./reconcile.ts";
 export const cosiDriverKind = defineChildKind<CephCOSIDriver, CosiDriverReason>({
   kind: CephCOSIDriver,
   about:
-    "The Deployment of Ceph's COSI driver, with the object's name. One driver serves all object stores. It needs the service account of `manifests/cosi.yaml`, and COSI's own CRDs and controller. Ready means that its Pod runs.",
+    "This object runs Ceph's COSI driver, in a Deployment with the object's name. One driver serves all object stores. The driver needs the service account from `manifests/cosi.yaml`. You must also install COSI's own CRDs and controller. The object is Ready when the driver's Pod is running.",
   crd: async () => (await import("../../api/ceph-cosi-driver/schema.ts")).cosiDriverCrd,
   reasons: cosiDriverReasons,
   isDependent: false,

@@ -9,7 +9,7 @@ export const cosiDriverReasons = {
   },
   DriverTaken: {
     meaning:
-      "an older CephCOSIDriver already runs the driver, and COSI allows one driver of a name",
+      "an older CephCOSIDriver already runs the driver, and COSI allows only one driver with the same name",
     helps: "delete one of the two",
   },
 } as const satisfies Meanings;

@@ -15,7 +15,7 @@ import { reconcileFilesystemMirror } from "./reconcile.ts";
 export const filesystemMirrorKind = defineChildKind<CephFilesystemMirror, MirrorDaemonReason>({
   kind: CephFilesystemMirror,
   about:
-    "The daemon that copies the snapshots of all mirrored file systems to their peers (Deployment `rook-ceph-fs-mirror`). Deleting it removes the daemon and its key; the copies and the peers are kept.",
+    "A CephFilesystemMirror runs the daemon that copies the snapshots of all mirrored file systems to their peers. Its Deployment is `rook-ceph-fs-mirror`. If you delete the CephFilesystemMirror, the operator removes the daemon and its key. The copies and the peers are kept.",
   crd: async () => (await import("../../api/ceph-filesystem-mirror/schema.ts")).filesystemMirrorCrd,
   reasons: mirrorDaemonReasons,
   isDependent: true,

@@ -13,7 +13,7 @@ import { groupTriggers } from "./triggers.ts";
 export const subvolumeGroupKind = defineChildKind<CephFilesystemSubVolumeGroup, GroupReason>({
   kind: CephFilesystemSubVolumeGroup,
   about:
-    'A group of subvolumes in the CephFS `filesystemName`, with its quota, data pool and MDS pinning, and a ClientProfile for CSI volumes in it. The operator adopts an existing group, such as `csi`. Deleting the object removes the group from the file system, except `csi`, which belongs to the CephFilesystem. The deletion waits while the group contains subvolumes, or while PersistentVolumes use its `clusterID`. With the annotation `rook.io/force-deletion: "true"` the operator deletes the subvolumes too, with their snapshots.',
+    'This object creates a subvolume group in the file system `filesystemName`, and sets the group\'s quota, data pool and MDS pinning. It also creates a ClientProfile for CSI volumes in the group. The operator adopts an existing group, such as `csi`. If you delete the object, the operator removes the group from the file system. The group `csi` is kept, because it belongs to the CephFilesystem. The deletion waits while the group contains subvolumes, or while PersistentVolumes use its `clusterID`. If you set the annotation `rook.io/force-deletion: "true"`, the operator deletes the subvolumes too, with their snapshots.',
   crd: async () => (await import("../../api/ceph-filesystem-subvolume-group/schema.ts")).groupCrd,
   reasons: groupReasons,
   isDependent: true,

@@ -13,7 +13,7 @@ export const groupReasons = {
   },
   FilesystemNotServed: {
     meaning:
-      "the operator cannot inspect or create groups: no MDS serves the file system, or the mgr module volumes does not respond",
+      "the operator cannot inspect or create groups. Either no MDS serves the file system, or the mgr module `volumes` does not respond",
     helps:
       "see `kubectl describe cephfilesystem` for what the file system waits for; the operator then continues by itself",
   },
@@ -23,12 +23,12 @@ export const groupReasons = {
   },
   GroupTaken: {
     meaning:
-      "an older CephFilesystemSubVolumeGroup already manages the same group; two would overwrite each other's settings again and again",
+      "an older CephFilesystemSubVolumeGroup already manages the same group. Two objects for one group would overwrite each other's settings again and again",
     helps: "delete one of the two; the group is kept as long as the other exists",
   },
   GroupConflict: {
     meaning:
-      "the group exists and stores its files in another pool than `dataPoolName`, which Ceph cannot change",
+      "the group already exists, and stores its files in a different pool than `dataPoolName`. Ceph cannot change the pool of a group",
     helps: "set `dataPoolName` to the pool in the message, or create a group with another name",
   },
   GroupRefused: {

@@ -15,7 +15,7 @@ import { filesystemTriggers } from "./triggers.ts";
 export const filesystemKind = defineChildKind<CephFilesystem, FilesystemReason>({
   kind: CephFilesystem,
   about:
-    'A CephFS file system with its pools `<name>-metadata`, `<name>-data0` …, its MDSs (Deployments `rook-ceph-mds-<name>-a` …, as many as `activeCount`, twice as many with `activeStandby`), and the subvolume group `csi`. Deleting it removes all of that from Ceph, except what the `preserve…OnDelete` fields keep. An object without `dataPools` adopts an existing file system, which is kept too. The deletion waits while the file system has CephFilesystemSubVolumeGroups, subvolumes or files; with the annotation `rook.io/force-deletion: "true"` subvolumes and files do not block it.',
+    'A CephFilesystem creates a CephFS file system with its pools, its MDSs and the subvolume group `csi`. The pools are named `<name>-metadata`, `<name>-data0` and so on. The MDSs run in the Deployments `rook-ceph-mds-<name>-a` and so on. There are `activeCount` MDSs, or twice as many if `activeStandby` is set. If you delete the CephFilesystem, the operator removes all of these, except what the `preserve…OnDelete` fields keep. A CephFilesystem without `dataPools` adopts an existing file system, which is also kept. The deletion is blocked while the file system has CephFilesystemSubVolumeGroups, subvolumes or files. If you set the annotation `rook.io/force-deletion: "true"`, subvolumes and files do not block the deletion.',
   crd: async () => (await import("../../api/ceph-filesystem/schema.ts")).filesystemCrd,
   reasons: filesystemReasons,
   isDependent: true,

@@ -12,7 +12,8 @@ export const filesystemReasons = {
     helps: "see `kubectl describe cephcluster` for what the cluster waits for",
   },
   StartingMDSs: {
-    meaning: "MDSs are starting, or one has not come back; the message names it and its problem",
+    meaning:
+      "MDSs are starting, or one of them has not come back. The message says which one, and why",
     helps: "fix the problem in the message",
   },
   UpdatingMDSs: {
@@ -22,13 +23,13 @@ export const filesystemReasons = {
   },
   ScalingMDSs: {
     meaning:
-      "Ceph is changing the number of ranks; a rank hands over all its work before it stops, and the operator adds one only while all ranks are active",
+      "Ceph is changing the number of ranks. A rank hands over all its work before it stops. The operator adds a rank only while all ranks are active",
     helps:
       "if Ceph refuses because an MDS has a health warning, fix that, or force the change with the command in the message, such as `ceph fs set <name> max_mds 1 --yes-i-really-mean-it`",
   },
   MDSServesOtherFilesystem: {
     meaning:
-      "the file system is missing an MDS that Ceph has given to another file system; the message names both",
+      "the file system is missing an MDS, because Ceph has given that MDS to another file system. The message shows which MDS and which file system",
     helps:
       "make the MDSs of the other file system run; if that has no CephFilesystem and no clients, take it offline with `ceph fs fail <name>`",
   },
@@ -38,7 +39,7 @@ export const filesystemReasons = {
   },
   FilesystemRefused: {
     meaning:
-      "Ceph refuses to create the file system or to add a pool to it; the message contains Ceph's error, or says that the pools are those of an earlier file system",
+      "Ceph refuses to create the file system or to add a pool to it; the message contains Ceph's error, or says that the pools belonged to an earlier file system",
     helps:
       "to get an earlier file system back, run the commands in the message; a pool with another name in the spec starts empty",
   },
@@ -51,7 +52,7 @@ export const filesystemReasons = {
   },
   FilesystemConflict: {
     meaning:
-      "a file system with this name exists, and uses none of the pools in the spec; Ceph cannot replace its pools",
+      "a file system with this name already exists, but it uses none of the pools in the spec. Ceph cannot replace the pools of a file system",
     helps:
       "name its pools in the spec, or create a file system with another name and move the files",
   },
@@ -70,13 +71,13 @@ export const filesystemReasons = {
   },
   FilesystemDamaged: {
     severity: "outage",
-    meaning: "a rank is marked damaged: its metadata cannot be read",
+    meaning: "Ceph has marked a rank as damaged, because its metadata cannot be read",
     helps:
       "see Ceph's page on disaster recovery of CephFS; `ceph health detail` names what is damaged",
   },
   SubvolumesUnknown: {
     meaning:
-      "the file system is being deleted, but the operator cannot check it for subvolumes: no MDS serves it, a user has taken it offline, or the mgr module volumes does not respond",
+      "the file system is being deleted, but the operator cannot check whether it contains subvolumes. One of these is the cause: no MDS serves the file system, a user has taken it offline, or the mgr module `volumes` does not respond",
     helps:
       'fix the problem in the message; or set the annotation `rook.io/force-deletion: "true"` to delete it with all its data',
   },

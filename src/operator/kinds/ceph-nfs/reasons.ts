@@ -11,7 +11,7 @@ export const nfsReasons = {
   },
   PoolNotServed: {
     meaning:
-      "no OSD serves the pool `.nfs`, in which the servers keep their exports and their clients",
+      "no OSD serves the pool `.nfs`, in which the servers store their exports and the records of their clients",
     helps: "add OSDs; or create a CephBlockPool with `name: .nfs` and a size that fits the cluster",
   },
   WaitingForDaemons: {
@@ -21,7 +21,7 @@ export const nfsReasons = {
   },
   StartingServers: {
     meaning:
-      "NFS servers are starting, or one has not come back; the message names it and its problem",
+      "NFS servers are starting, or one of them has not come back. The message says which one, and why",
     helps: "fix the problem in the message",
   },
   UpdatingServers: {

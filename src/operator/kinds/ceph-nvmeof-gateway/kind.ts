@@ -12,7 +12,7 @@ import { forgetGateway, reconcileNvmeof } from "./reconcile.ts";
 export const nvmeofKind = defineChildKind<CephNVMeOFGateway, NvmeofReason>({
   kind: CephNVMeOFGateway,
   about:
-    "A group of NVMe-oF gateways (Deployments and Services `rook-ceph-nvmeof-<name>-a` …, as many as `instances`), each with its key and its entry in the mons. Deleting it removes all of that; the subsystems in its pool and the images are kept. The gateway's program has never run in the tests.",
+    "This object runs a group of NVMe-oF gateways. `instances` sets the number of gateways. Each gateway has a Deployment and a Service, named `rook-ceph-nvmeof-<name>-a` and so on. It also has a key, and is registered with the mons. If you delete the object, the operator removes all of these. The subsystems in the gateways' pool and the images are kept. The project's tests have never run the real gateway program.",
   crd: async () => (await import("../../api/ceph-nvmeof-gateway/schema.ts")).nvmeofCrd,
   reasons: nvmeofReasons,
   isDependent: true,

@@ -15,7 +15,7 @@ export const nvmeofReasons = {
   },
   GatewayNotConfigured: {
     meaning:
-      "neither the spec nor Ceph names an image, or the ConfigMap of `configMapRef` is missing or unreadable",
+      "the configuration of the gateways is incomplete. Either no container image is set in the spec or in Ceph, or the ConfigMap in `configMapRef` is missing or unreadable",
     helps: "follow the message",
   },
   WaitingForDaemons: {
@@ -25,7 +25,7 @@ export const nvmeofReasons = {
   },
   StartingGateways: {
     meaning:
-      "gateways are starting, or one has not come back; the message names it and its problem",
+      "gateways are starting, or one of them has not come back. The message says which one, and why",
     helps: "fix the problem in the message",
   },
   UpdatingGateways: {

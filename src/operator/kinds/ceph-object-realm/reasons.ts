@@ -11,7 +11,7 @@ export const realmReasons = {
   ...pullReasons,
   PoolsMissing: {
     meaning:
-      "the pool `.rgw.root` does not serve yet, or the cluster has no pool whose settings it could copy",
+      "either the pool `.rgw.root` is not available yet, or the cluster has no pool from which the operator could copy the settings for `.rgw.root`",
     helps: "wait for the OSDs, or create a CephObjectZone with `metadataPool`",
   },
   ...poolReasons,

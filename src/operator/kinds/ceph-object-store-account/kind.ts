@@ -17,7 +17,7 @@ import { removeStoreAccount } from "./remove.ts";
 export const storeAccountKind = defineChildKind<CephObjectStoreAccount, StoreAccountReason>({
   kind: CephObjectStoreAccount,
   about:
-    "An account of an object store, and the keys of its root user in the Secret `rook-ceph-object-root-user-<name>`. Deleting it removes both once the account has no other user and no bucket.",
+    "This object creates an account in an object store. The operator stores the keys of the account's root user in the Secret `rook-ceph-object-root-user-<name>`. If you delete the object, the operator removes the account and the Secret, as soon as the account has no other users and no buckets.",
   crd: async () => (await import("../../api/ceph-object-store-account/schema.ts")).storeAccountCrd,
   reasons: storeAccountReasons,
   isDependent: true,

@@ -9,16 +9,17 @@ export const storeAccountReasons = {
   ...storeReasons,
   AccountsNotSupported: {
     meaning:
-      "the gateways run a Ceph version without accounts, or do not let the operator read them",
+      "the gateways run a Ceph version that does not support accounts, or that does not let the operator read accounts",
     helps: "update Ceph to 20.2 or later",
   },
   AccountTaken: {
     meaning:
-      "the store has another account with this id or name, or the account has another user with the name of the root user",
+      "a name or ID is already in use. Either the store has another account with this ID or name, or another user of the account has the name of the root user",
     helps: "change what the message names",
   },
   AccountInUse: {
-    meaning: "a user has deleted it, but the account has users or buckets that no object describes",
+    meaning:
+      "a user has deleted the CephObjectStoreAccount, but the account still has users or buckets that no Kubernetes object describes",
     helps:
       "list them with `radosgw-admin`; the account is kept until their owners have removed or moved them",
   },

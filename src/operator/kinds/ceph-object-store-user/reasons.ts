@@ -7,7 +7,8 @@ import { storeReasons } from "../../rgw/find-gateway.ts";
 export const storeUserReasons = {
   ...storeReasons,
   NamespaceNotAllowed: {
-    meaning: "the store is in another namespace, and does not allow users in this one",
+    meaning:
+      "the store is in another namespace, and does not allow users from the namespace of this CephObjectStoreUser",
     helps: "add the namespace to `allowUsersInNamespaces` of the CephObjectStore",
   },
   UserTaken: {
@@ -20,7 +21,8 @@ export const storeUserReasons = {
     helps: "create it, or see `kubectl describe cephobjectstoreaccount`",
   },
   KeysMissing: {
-    meaning: "a Secret in `keys` does not exist, or does not contain the key",
+    meaning:
+      "a Secret that the field `keys` refers to does not exist, or does not contain the specified key",
     helps: "create the Secret in the namespace of the user; until then the user keeps its keys",
   },
   UserRefused: {

@@ -16,7 +16,7 @@ export const objectStoreReasons = {
   },
   ZoneTaken: {
     meaning:
-      "a zone or zonegroup with the store's name belongs to another realm, or a realm or zonegroup with its name has only other zones; the operator does not touch it",
+      "the store's name is already in use, and the operator changes nothing. Either a zone or zonegroup with this name belongs to another realm, or a realm or zonegroup with this name contains only other zones",
     helps: "choose another name for the store, or serve that zone with `zone.name`",
   },
   ZoneHasBuckets: {
@@ -34,14 +34,14 @@ export const objectStoreReasons = {
   CertificateExpired: {
     severity: "outage",
     meaning:
-      "the certificate of the RGWs has expired, so clients that check it cannot connect; a warning precedes this by up to 14 days",
+      "the certificate of the RGWs has expired, so clients that verify it cannot connect. The operator warns up to 14 days before a certificate expires",
     helps: "put a new certificate into the Secret; the operator then restarts the RGWs",
   },
   OptionRefused: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "Ceph refuses an option of `gateway.rgwConfig`, or one that follows from another field",
+      "Ceph refuses an option of `gateway.rgwConfig`, or an option that the operator derives from another field",
     helps: "correct or remove the option; the operator sets the others",
   },
   StartingRGWs: {
@@ -50,18 +50,18 @@ export const objectStoreReasons = {
   },
   UpdatingRGWs: {
     meaning:
-      "Kubernetes is replacing the RGWs one at a time, or they wait for the OSDs to update first",
+      "Kubernetes is replacing the RGWs one at a time, or the RGWs' update waits until the OSDs are updated",
     helps: "fix the problem in the message, if there is one",
   },
   GatewayUnreachable: {
     meaning:
-      "the operator's S3 request through the Service, or to an external endpoint, got no answer or was refused",
+      "the operator's S3 request got no answer, or was refused. The operator sends this request to the store's Service, or to its external endpoint",
     helps: "check NetworkPolicies between the operator and the RGWs, and the RGWs' logs",
   },
   GatewayFailing: {
     severity: "fault",
     meaning:
-      "the RGWs, or a proxy before them, answer the operator's request with HTTP 5xx three times in a row",
+      "the operator's request got an HTTP 5xx error three times in a row. The errors come from the RGWs, or from a proxy in front of them",
     helps: "see the logs of the RGWs and of the proxy, and check the health of the store's pools",
   },
   StoreNotReady: {

@@ -15,7 +15,7 @@ import { removeZoneGroup, zoneGroupDependents } from "./remove.ts";
 export const zoneGroupKind = defineChildKind<CephObjectZoneGroup, ZoneGroupReason>({
   kind: CephObjectZoneGroup,
   about:
-    "A zonegroup in the realm `realm`. The first one of a realm becomes its master. In a pulled realm, an object with the name of an existing zonegroup refers to that one. Deleting the object removes the zonegroup only if it has no zone left, in any cluster.",
+    "This object creates a zonegroup in the realm that the field `realm` specifies. The first zonegroup of a realm becomes the master zonegroup. If a pulled realm already has a zonegroup with the object's name, the object refers to that zonegroup. If you delete the object, the operator removes the zonegroup only if no cluster has a zone in it.",
   crd: async () => (await import("../../api/ceph-object-zone-group/schema.ts")).zoneGroupCrd,
   reasons: zoneGroupReasons,
   isDependent: true,

@@ -21,7 +21,7 @@ import { removeZone, zoneDependents } from "./remove.ts";
 export const zoneKind = defineChildKind<CephObjectZone, ZoneReason>({
   kind: CephObjectZone,
   about:
-    'A zone in the zonegroup `zoneGroup`, with its pools. The first zone of a zonegroup becomes its master. Its endpoints are `customEndpoints`, else those of the CephObjectStores that name it. Its deletion waits for these stores. Then the zone leaves the realm, which needs a gateway of the master zone unless the object has the annotation `rook.io/force-deletion: "true"`. With `preservePoolsOnDelete`, the default, its pools are kept, and a master zone is kept entirely. Without it, the buckets of a master zone block the deletion unless it has that annotation.',
+    "This object creates a zone and its pools, in the zonegroup that the field `zoneGroup` specifies. The first zone of a zonegroup becomes the master zone. The zone's endpoints are `customEndpoints` or, by default, the endpoints of the CephObjectStores that refer to the zone. If you delete the object, the deletion is blocked until those stores are deleted. The operator then removes the zone from the realm. For this, it must reach a gateway of the master zone, unless the object has the annotation `rook.io/force-deletion: \"true\"`. If `preservePoolsOnDelete` is `true`, which is the default, the operator keeps the zone's pools, and keeps a master zone entirely. If it is `false`, the buckets of a master zone block the deletion, unless the object has that annotation.",
   crd: async () => (await import("../../api/ceph-object-zone/schema.ts")).zoneCrd,
   reasons: zoneReasons,
   isDependent: true,

@@ -13,7 +13,7 @@ export const zoneReasons = {
   },
   ZoneGroupEmpty: {
     meaning:
-      "another zonegroup of the realm has no zone, and Ceph commits no period until each has one",
+      "another zonegroup of the realm has no zone. Ceph does not commit the realm's configuration (its period) until each zonegroup has a zone",
     helps: "create a CephObjectZone in that zonegroup, or delete the CephObjectZoneGroup",
   },
   ...commitReasons,

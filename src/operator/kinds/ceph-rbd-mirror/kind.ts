@@ -12,7 +12,7 @@ import { reconcileRbdMirror } from "./reconcile.ts";
 export const rbdMirrorKind = defineChildKind<CephRBDMirror, RbdMirrorReason>({
   kind: CephRBDMirror,
   about:
-    "The daemons that copy the images of all mirrored pools from their peers (Deployments `rook-ceph-rbd-mirror-a` …, as many as `count`). Deleting it removes the daemons and their keys; the images and the peers are kept.",
+    "A CephRBDMirror runs the daemons that copy the images of all mirrored pools from their peers. `count` sets the number of daemons. Their Deployments are named `rook-ceph-rbd-mirror-a` and so on. If you delete the CephRBDMirror, the operator removes the daemons and their keys. The images and the peers are kept.",
   crd: async () => (await import("../../api/ceph-rbd-mirror/schema.ts")).rbdMirrorCrd,
   reasons: rbdMirrorReasons,
   isDependent: true,

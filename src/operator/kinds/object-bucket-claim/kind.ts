@@ -35,7 +35,7 @@ import { nameProblems, type Source, sourceOf } from "./source.ts";
 export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   kind: ObjectBucketClaim,
   about:
-    "A bucket and a user for it, with the address in a ConfigMap and the keys in a Secret of the claim's name. Its phase is Pending or Bound. Deleting it takes the keys away, and deletes the bucket with its objects if the reclaim policy is Delete, once no other claim uses it. The bucket is kept if a waiting claim refers to it, or if the CRD is being deleted. A bucket with object lock must be empty for that.",
+    "A bucket claim creates a bucket and a user for it. The operator writes the bucket's address to a ConfigMap and the user's keys to a Secret, both with the claim's name. The claim's phase is `Pending` or `Bound`. If you delete the claim, its keys are revoked. If the reclaim policy is `Delete`, the operator also deletes the bucket and its objects, as soon as no other claim uses the bucket. A bucket with object lock is deleted only when it is empty. The bucket is kept if a waiting claim refers to it, or if the CRD is being deleted.",
   crd: async () => (await import("../../api/object-bucket-claim/schema.ts")).claimCrd,
   moreCrds: [async () => (await import("../../api/object-bucket-claim/schema.ts")).bucketCrd],
   reasons: claimReasons,

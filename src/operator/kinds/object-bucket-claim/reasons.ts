@@ -20,17 +20,17 @@ export const claimReasons = {
   },
   BucketMissing: {
     meaning:
-      "the bucket that the StorageClass names does not exist; or the bucket to which the claim is bound is gone",
+      "the bucket does not exist. Either the StorageClass specifies a bucket that does not exist, or the bucket of a bound claim has disappeared",
     helps: "follow the message; the operator never puts an empty bucket in the place of a lost one",
   },
   OwnerUnusable: {
     meaning:
-      "the user in `bucketOwner` does not exist, is reserved, or cannot get the bucket; or the owner of a shared bucket cannot change its policy",
+      "the operator cannot use the owner of the bucket. Either the user in `bucketOwner` does not exist, is reserved, or cannot become the owner. Or the bucket is shared, and its owner cannot change the bucket policy",
     helps: "follow the message; a bound claim keeps its keys meanwhile",
   },
   BucketRefused: {
     meaning:
-      "RGW refuses to create the bucket, or refuses its policy, lifecycle, versioning or object lock, or drops a part of a lifecycle rule, which then remains disabled; or the bucket has another placement or storage class than the claim asks for",
+      "the bucket does not match the claim. One of these is the cause: (1) RGW refuses to create the bucket. (2) RGW refuses the bucket's policy, lifecycle rules, versioning or object lock. (3) RGW drops a part of a lifecycle rule, so the rule remains disabled. (4) The bucket has a different placement or storage class than the claim requests",
     helps: "see the message",
   },
   ...purgeReasons,

@@ -36,7 +36,7 @@ export const mirrorDaemonReasons = {
   },
   StartingMirrors: {
     meaning:
-      "mirror daemons are starting, or one has not come back; the message names it and its problem",
+      "mirror daemons are starting, or one of them has not come back. The message says which one, and why",
     helps: "fix the problem in the message",
   },
   UpdatingMirrors: {

@@ -21,7 +21,8 @@ import type { ChildDaemons } from "./child-daemons.ts";
 /** The reason of kinds that call `removeDaemons`. */
 export const removalReasons = {
   RemovingDaemons: {
-    meaning: "the operator waits for the Pods of daemons that are no longer wanted to end",
+    meaning:
+      "some daemons are no longer needed, and the operator is waiting until their Pods have stopped",
     helps: "–",
   },
 } as const satisfies Meanings;

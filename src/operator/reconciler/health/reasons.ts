@@ -13,14 +13,14 @@ export const healthReasons = {
   PlacementGroupsInactive: {
     severity: "outage",
     meaning:
-      "placement groups have been inactive for 10 s, usually because too few of their OSDs are up, or have been peering for 60 s; for a CephCluster, some of every pool, or any while OSDs are down",
+      "placement groups have been inactive for 10 s, or have been peering for 60 s. Usually, too few of their OSDs are up. A CephCluster has this reason only if every pool has such placement groups, or if OSDs are down",
     helps:
       "bring back the OSDs that are down in `ceph osd tree`; if all are up, check the network between them",
   },
   OSDsFull: {
     severity: "outage",
     meaning:
-      "an OSD is full, and Ceph blocks all writes to the pools that use it; for a CephCluster, to every pool. Reads still work",
+      "an OSD is full, and Ceph blocks all writes to the pools that use it. A CephCluster has this reason only if the writes to every pool are blocked. Reads still work",
     helps: "add OSDs, or [get space back](../disks/free-space.md)",
   },
   PoolQuotaReached: {

@@ -16,7 +16,7 @@ export const commonReasons = {
   },
   TooManyObjects: {
     meaning:
-      "the object is new, and its namespace has reached the [limit](../start/limits.md#sizes) for its kind; the others are not affected",
+      "the object is new, and its namespace has reached the [limit](../start/limits.md#sizes) for its kind. The existing objects are not affected",
     helps:
       "delete objects of this kind that are no longer needed; the operator continues within a minute",
   },
@@ -37,20 +37,20 @@ export const commonReasons = {
   },
   DaemonsNotSupported: {
     meaning:
-      "Rook created daemons of the CephCluster that this operator cannot run yet (OSDs on LVM volumes inside PVCs, or with a KMS other than Vault; daemons placed by a custom hostname label, or on the host network against the spec), or a Rook older than 1.20 runs the CSI drivers; the operator changes nothing in the cluster, and all daemons keep running",
+      "Rook has set up something in the CephCluster that this operator cannot run yet. The operator changes nothing in the cluster, and all daemons keep running. One of these is the cause: (1) OSDs are on LVM volumes inside PVCs. (2) OSDs use a KMS other than Vault. (3) Daemons are placed by a custom hostname label. (4) Daemons use the host network, although the spec does not request it. (5) A Rook version older than 1.20 runs the CSI drivers",
     helps:
       "follow the message of the CephCluster, or install Rook's operator again ([moving from Rook](../rook/move.md#return-to-rook))",
   },
   CephUnreachable: {
     meaning:
-      "the Ceph cluster does not respond: it has no mons yet, or no quorum; or the gateways of an object store do not respond",
+      "the operator gets no answer. One of these is the cause: the cluster has no mons yet, the mons have no quorum, or the gateways of an object store do not respond",
     helps:
       "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
   },
   MissingRights: {
     severity: "fault",
     meaning:
-      "the operator does not have a permission, usually because the namespace has no Role `rook-ceph-operator` with its binding; other clusters are not affected",
+      "the operator is missing a permission. Usually, the Role `rook-ceph-operator` or its RoleBinding does not exist in the namespace. Other clusters are not affected",
     helps: "run the command in the message; the operator continues within 10 s",
   },
   StepFailed: {
@@ -58,9 +58,13 @@ export const commonReasons = {
       "a step failed with an error, usually from Ceph or Kubernetes; the operator retries it",
     helps: "see the error in the message",
   },
-  Deleting: { meaning: "the operator is removing it from Ceph", helps: "–" },
+  Deleting: {
+    meaning: "the object is being deleted, and the operator is removing its counterpart from Ceph",
+    helps: "–",
+  },
   ObjectHasDependents: {
-    meaning: "a user has deleted it, but something still uses it; the message lists what",
+    meaning:
+      "a user has deleted the object, but it is still in use. The message lists what uses it",
     helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
   },
   NotRequested: {
@@ -70,17 +74,17 @@ export const commonReasons = {
   },
   NotOwned: {
     meaning:
-      "the next step cannot be undone, and the operator has no proof that what it would destroy belongs to this object",
+      "the next step cannot be undone, and the operator cannot prove that the data or resource to be destroyed belongs to this object",
     helps: "follow the message; `rook.io/force-deletion` does not help",
   },
   ObjectHasNoDependents: {
-    meaning: "`DeletionIsBlocked=False`: nothing uses it any more",
+    meaning: "`DeletionIsBlocked=False`: nothing uses the object any more",
     helps: "–",
   },
   NotReconciled: {
     severity: "warning",
     meaning:
-      "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is [shut down](../operate/shutdown.md); `Ready` is Unknown, because the operator does not reconcile the object",
+      "the operator does not reconcile the object, so `Ready` is `Unknown`. One of these is the cause: the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` is working on the cluster, or the cluster is [shut down](../operate/shutdown.md)",
     helps: "remove the label, let the command finish, or run `jackdaw start`",
   },
 } as const satisfies Meanings;
@@ -101,12 +105,13 @@ export const commonEvents = {
   NotReconciled: {
     type: "Normal",
     meaning:
-      "the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` works on the cluster, or it is shut down",
+      "the operator does not reconcile the object. The causes are the same as for the condition",
     helps: "see the message",
   },
   ReconcileSkipped: {
     type: "Normal",
-    meaning: "accompanies `NotReconciled`, under the name that Rook uses",
+    meaning:
+      "the operator sends this event together with `NotReconciled`, because Rook uses this name",
     helps: "see the message",
   },
   Destroying: {
@@ -116,39 +121,40 @@ export const commonEvents = {
   },
   Preserved: {
     type: "Normal",
-    meaning: "something in Ceph outlives its deleted object; the message says why",
+    meaning:
+      "the object was deleted, but something that belonged to it is kept in Ceph; the message says why",
     helps: "see the message",
   },
   PurgeMayRun: {
     type: "Warning",
     meaning:
-      "a deleted claim leaves the bucket of a `bucketOwner`, but RGW may still be deleting it for an earlier reclaim policy",
+      "a bucket claim with a `bucketOwner` was deleted, and the operator keeps its bucket. However, RGW might still be deleting the bucket because of an earlier reclaim policy",
     helps: "if that policy was Delete, restart all RGWs; otherwise nothing",
   },
   PoolLost: {
     type: "Warning",
     meaning:
-      "a pool of the object no longer exists in Ceph, and the operator creates it again, empty",
+      "a pool of the object no longer exists in Ceph, so the operator creates a new, empty pool with the same name",
     helps:
       "restore its volumes or buckets from a backup; `jackdaw volumes` shows which volumes are missing",
   },
   SettingRemoved: {
     type: "Warning",
     meaning:
-      "the operator removes a quota or a timer in Ceph that the spec does not name; the message has its value",
+      "the operator removes a quota or a timer option from Ceph, because the spec does not contain it. The message shows the removed value",
     helps: "if you need the setting, add it to the spec",
   },
   ChangeUndone: {
     type: "Warning",
     meaning:
-      "somebody has changed a setting in Ceph or a daemon's Deployment, or keeps changing another of the operator's objects, and the operator [sets it back](../operate/manual-work.md#which-changes-the-operator-undoes) to the spec",
+      "the operator has [undone a change](../operate/manual-work.md#which-changes-the-operator-undoes) that does not match the spec. Somebody has changed a setting in Ceph or a daemon's Deployment, or keeps changing another object that the operator manages",
     helps:
       "to keep the change, set the field of the spec that the message names; stop a program that keeps changing an object",
   },
   AtRisk: {
     type: "Warning",
     meaning:
-      "data or the access to it is in danger, whether or not the object is Ready; the status repeats the message after `warning:`",
+      "data, or the access to it, is in danger. This can also happen while the object is Ready. The status repeats the event's message after `warning:`",
     helps: "do what the message says soon, before data or the access to it is lost",
   },
   NotYetSupported: {
@@ -158,7 +164,7 @@ export const commonEvents = {
   },
   ObjectHasDependents: {
     type: "Warning",
-    meaning: "its deletion waits because something still uses it",
+    meaning: "the deletion is blocked, because the object is still in use",
     helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
   },
 } as const satisfies EventMeanings;

@@ -22,14 +22,14 @@ export const configFields = {
   cephConfig: z
     .record(z.string(), z.record(z.string(), z.string()))
     .describe(
-      "Ceph configuration options by section (global, mon, osd.3 …) and name. An option removed here remains set in Ceph.",
+      "Ceph configuration options, grouped by section, such as `global`, `mon` or `osd.3`. If you remove an option here, it remains set in Ceph.",
     )
     .nullable()
     .optional()
     .meta(acts("kept")),
   cephConfigFromSecret: z
     .record(z.string(), z.record(z.string(), secretKey))
-    .describe("Like cephConfig, with values from Secrets in this namespace.")
+    .describe("Like `cephConfig`, but the values come from Secrets in this namespace.")
     .nullable()
     .optional()
     .meta(acts("kept")),
@@ -128,7 +128,7 @@ export const configFields = {
         "Create PodDisruptionBudgets that limit how many daemons a node drain evicts at the same time.",
       ).meta(acts("reset")),
       osdMaintenanceTimeout: whole(
-        "Minutes before Ceph may mark the OSDs of a drained node out. Defaults to 30.",
+        "Minutes for which the operator prevents Ceph from marking the OSDs of a drained node `out`. Defaults to 30.",
         {
           format: "int64",
         },
@@ -144,6 +144,6 @@ export const configFields = {
     .nullable()
     .optional(),
   removeOSDsIfOutAndSafeToRemove: flag(
-    "Remove OSDs that are down and out once Ceph no longer needs their data.",
+    "Remove OSDs that are `down` and `out`, as soon as Ceph no longer needs their data.",
   ).meta(acts("reset")),
 } as const;

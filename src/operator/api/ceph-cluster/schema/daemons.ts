@@ -16,7 +16,9 @@ import {
 const arbiterMeaning = "Whether this is the arbiter zone: it has a tie-breaker mon and no OSDs.";
 const zone = z.object({
   arbiter: flag("No effect: only a zone of stretchCluster can be the arbiter.").meta(obsolete),
-  name: text("Name of the zone, as in the node label failureDomainLabel.").meta(acts("reset")),
+  name: text(
+    "Name of the zone. It is the value of the node label that `failureDomainLabel` specifies.",
+  ).meta(acts("reset")),
   volumeClaimTemplate: claimTemplate
     .describe("PVC template for the mons in this zone.")
     .optional()
@@ -46,20 +48,20 @@ export const daemonsFields = {
   mon: z
     .object({
       allowMultiplePerNode: flag(
-        "Allow several mons on one node. Not for production: losing that node can cost the quorum.",
+        "Allow several mons on one node. Not for production: if that node fails, the mons can lose their quorum.",
       ).meta(acts("reset")),
       count: whole(
-        "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: an even one tolerates no more failures.",
+        "Number of mons. Defaults to 3; use 5 to tolerate two failures. Use an odd number: 4 mons tolerate no more failures than 3.",
         {
           minimum: 0,
           maximum: 9,
         },
       ).meta(acts("reset")),
       externalMonIDs: texts(
-        "IDs of mons that you run elsewhere. The operator leaves them in the quorum, in addition to count.",
+        "IDs of mons that you run elsewhere. The operator keeps them in the quorum, and does not include them in `count`.",
       ).meta(acts("reset")),
       failureDomainLabel: text(
-        "Node label that contains the zone, for mon.zones. Defaults to topology.kubernetes.io/zone.",
+        "Node label that contains the zone, for `mon.zones`. Defaults to `topology.kubernetes.io/zone`.",
       ).meta(acts("reset")),
       floatingMon: z
         .object({
@@ -76,17 +78,17 @@ export const daemonsFields = {
             .describe("ID of the mon: one letter."),
         })
         .describe(
-          "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in externalMonIDs.",
+          "A mon that moves between two nodes on a DRBD volume, experimental in Rook. No effect: run a third mon elsewhere, and list it in `externalMonIDs`.",
         )
         .optional()
         .meta({ reportedAsOne: true }),
       stretchCluster: z
         .object({
           failureDomainLabel: text(
-            "Node label that contains the zone. Defaults to topology.kubernetes.io/zone.",
+            "Node label that contains the zone. Defaults to `topology.kubernetes.io/zone`.",
           ).meta(acts("fixed")),
           subFailureDomain: text(
-            "Failure domain for the replicas within a zone. Defaults to host.",
+            "Failure domain for the replicas within a zone. Defaults to `host`.",
           ).meta(acts("fixed")),
           zones: stretchZones
             .describe("Exactly three zones, one of them the arbiter.")
@@ -97,7 +99,9 @@ export const daemonsFields = {
         .optional()
         .meta({ onRemoval: "fixed" }),
       volumeClaimTemplate: claimTemplate
-        .describe("PVC template for the mons' data, instead of dataDirHostPath.")
+        .describe(
+          "PVC template for the mons' data. If it is set, the mons use PVCs instead of `dataDirHostPath`.",
+        )
         .optional()
         .meta(acts("reset")),
       zones: zones
@@ -115,15 +119,15 @@ export const daemonsFields = {
         minimum: 0,
         maximum: 5,
       }).meta(acts("reset")),
-      hostNetwork: flag("Whether the mgrs run on the host network. Defaults to spec.network.").meta(
-        acts("reset"),
-      ),
+      hostNetwork: flag(
+        "Whether the mgrs run on the host network. By default, they follow `spec.network`.",
+      ).meta(acts("reset")),
       modules: z
         .array(
           z.object({
             enabled: flag("Whether the module is enabled.").meta(acts("kept")),
             name: text(
-              "Name of the module. For dashboard and prometheus, use dashboard.enabled and monitoring.metricsDisabled instead.",
+              "Name of the module. For the module `dashboard`, use `dashboard.enabled` instead. For the module `prometheus`, use `monitoring.metricsDisabled`.",
             ).meta(acts("kept")),
             settings: z
               .object({

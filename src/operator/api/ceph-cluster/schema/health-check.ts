@@ -42,10 +42,10 @@ export const healthCheckFields = {
           }),
           status: check("Check of Ceph's status.", {
             disabled: disabled.describe(
-              "No effect: Ready depends on this check. Increase interval instead.",
+              "No effect: the condition `Ready` depends on this check. Increase `interval` instead.",
             ),
             interval: text(
-              "Interval between checks of Ceph's status. Defaults to 60s; at most 10 s until the cluster is Ready.",
+              "Interval between checks of Ceph's status. Defaults to 60s. Until the cluster is Ready, the interval is at most 10s.",
             ).meta(acts("reset")),
             timeout,
           }),

@@ -37,7 +37,7 @@ export const monitoringFields = {
             .meta(acts("reset")),
         })
         .describe(
-          "The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs do.",
+          "The ceph-exporters, one per node. They export the daemons' performance counters. If the image contains no ceph-exporter, the mgrs export these counters.",
         )
         .optional(),
       externalMgrEndpoints: z
@@ -55,9 +55,9 @@ export const monitoringFields = {
         .describe("Addresses of mgrs outside this Kubernetes cluster.")
         .nullable()
         .optional(),
-      externalMgrPrometheusPort: port("Metrics port of those mgrs. Defaults to 9283.").meta(
-        acts("reset"),
-      ),
+      externalMgrPrometheusPort: port(
+        "Metrics port of the mgrs in `externalMgrEndpoints`. Defaults to 9283.",
+      ).meta(acts("reset")),
       interval: text("Interval between metric collections, such as 10s.").meta(acts("reported")),
       metricsDisabled: flag("Disable the metrics of mgrs and exporters.").meta(acts("reset")),
       metricsTLS: z
@@ -69,7 +69,7 @@ export const monitoringFields = {
         .meta({ reportedAsOne: true }),
       port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),
       scrapeTimeoutSeconds: whole(
-        "Seconds that Prometheus waits for the metrics of a mgr or an exporter. At most `interval`, or 10 without one.",
+        "Seconds that Prometheus waits for the metrics of a mgr or an exporter. It must not exceed `interval`, or 10 if `interval` is not set.",
         { minimum: 1, format: "int64" },
       ).meta(acts("reset")),
     })

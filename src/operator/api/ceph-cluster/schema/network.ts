@@ -32,9 +32,9 @@ export const networkFields = {
         .nullable()
         .optional(),
       dualStack: flag(
-        "The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on the addresses of ipFamily.",
+        "The Kubernetes cluster uses IPv4 and IPv6. Daemons still listen only on addresses of the family in `ipFamily`.",
       ).meta(acts("reset")),
-      hostNetwork: flag("Deprecated; use provider: host instead.").meta(acts("reset")),
+      hostNetwork: flag("Deprecated; use `provider: host` instead.").meta(acts("reset")),
       ipFamily: z
         .enum(["IPv4", "IPv6"])
         .describe("IP family of the addresses on which daemons listen. Defaults to IPv4.")
@@ -47,7 +47,7 @@ export const networkFields = {
           enabled: flag("Export the mons and OSDs to the other clusters."),
         })
         .describe(
-          "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. Mirror over the host network or multus.",
+          "Services shared between Kubernetes clusters. No effect: daemons cannot announce exported addresses. For mirroring, use the host network or Multus.",
         )
         .optional()
         .meta({ reportedAsOne: true }),
@@ -60,7 +60,7 @@ export const networkFields = {
           }),
         )
         .describe(
-          "Network of the daemons: empty for the Pod network, host for the host network, multus for those in selectors.",
+          "Network of the daemons. Leave it empty for the Pod network. Use `host` for the host network, or `multus` for the networks in `selectors`.",
         )
         .nullable()
         .optional()
@@ -68,7 +68,7 @@ export const networkFields = {
       selectors: z
         .record(z.string(), z.string())
         .describe(
-          "For multus: the NetworkAttachmentDefinitions for the networks public and cluster, each as `namespace/name`.",
+          "For Multus: the NetworkAttachmentDefinitions for the networks `public` and `cluster`, each as `namespace/name`.",
         )
         .nullable()
         .optional()

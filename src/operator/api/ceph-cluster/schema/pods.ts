@@ -49,7 +49,7 @@ export const podsFields = {
   placement: z
     .record(z.string(), placement)
     .describe(
-      "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override all; tolerations add up.",
+      "Scheduling constraints by component: all, mon, arbiter, mgr, osd, prepareosd … A component's settings override those under `all`, but the tolerations of both apply.",
     )
     .nullable()
     .optional()

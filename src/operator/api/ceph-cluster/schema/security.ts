@@ -12,7 +12,7 @@ const keyFields = {
       ...rules({ rule: "self >= oldSelf", message: "keyGeneration can only increase" }),
       format: "int64",
     })
-    .describe("With keyRotationPolicy KeyGeneration: increase this number to rotate the keys.")
+    .describe("If `keyRotationPolicy` is `KeyGeneration`, increase this number to rotate the keys.")
     .optional()
     .meta(acts("fixed")),
   keyRotationPolicy: oneOf(
@@ -21,7 +21,7 @@ const keyFields = {
   ).meta(acts("reset")),
   keyType: oneOf(
     keyTypes,
-    "Type of new keys. aes256k requires Ceph 19.2.6 or 20.2.4, and clients that support it.",
+    "Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.",
   ).meta(acts("reset")),
 } as const;
 
@@ -40,7 +40,9 @@ export const securityFields = {
             .array(z.enum(keyTypes))
             .min(1)
             .max(2)
-            .describe("Key types that Ceph accepts. A type remains allowed while a key has it.")
+            .describe(
+              "Key types that Ceph accepts. A type remains allowed as long as a key of that type exists.",
+            )
             .optional()
             .meta(acts("reset")),
           csi: z

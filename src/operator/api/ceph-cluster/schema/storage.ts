@@ -20,7 +20,7 @@ const osdSettings = {
 
 const config = z
   .record(z.string(), z.string())
-  .describe(`OSD settings: ${Object.keys(osdSettings).join(", ")} …`)
+  .describe(`OSD settings, such as \`${Object.keys(osdSettings).join("`, `")}\`.`)
   .nullable()
   .optional()
   .meta({ knownKeys: osdSettings });
@@ -28,7 +28,7 @@ const config = z
 const selection = {
   config,
   deviceFilter: text(
-    "Use empty devices whose kernel name (sdb) matches this regular expression.",
+    "Use empty devices whose kernel name, such as `sdb`, matches this regular expression.",
   ).meta(acts("reset")),
   devicePathFilter: text(
     "Use empty devices with a path (/dev/disk/by-id/…) that matches this regular expression.",
@@ -39,7 +39,7 @@ const selection = {
         config,
         fullpath: text("Path of the device, such as /dev/disk/by-id/…").meta(acts("reset")),
         name: text(
-          "Name of the device, such as sdb or /dev/sdb. The operator uses a loop device only if it is named here.",
+          "Name of the device, such as `sdb` or `/dev/sdb`. The operator uses a loop device only if you list it here.",
         ).meta(acts("reset")),
       }),
     )
@@ -58,7 +58,7 @@ const selection = {
 
 const node = z.object({
   ...selection,
-  name: text("Name of the node, or the value of its label kubernetes.io/hostname.").meta(
+  name: text("Name of the node, or the value of its label `kubernetes.io/hostname`.").meta(
     acts("reset"),
   ),
   resources: resources
@@ -76,15 +76,22 @@ const deviceSet = z.object({
     .describe("Number of OSDs. Decreasing it removes no OSDs.")
     .meta(acts("reset")),
   encrypted: flag("Encrypt the volumes of new OSDs.").meta(acts("fixed")),
-  name: z.string().describe("Name of the set, and prefix of its PVCs' names.").meta(acts("reset")),
+  name: z
+    .string()
+    .describe("Name of the set. The names of its PVCs begin with this name.")
+    .meta(acts("reset")),
   placement: placement
     .describe("Scheduling constraints of the OSDs.")
     .nullable()
     .optional()
     .meta(acts("reset")),
-  portable: flag("Whether new OSDs may move between nodes with their volumes.").meta(acts("fixed")),
+  portable: flag("Whether new OSDs can move to another node, together with their volumes.").meta(
+    acts("fixed"),
+  ),
   preparePlacement: placement
-    .describe("Scheduling constraints of the Jobs that prepare the OSDs. Defaults to placement.")
+    .describe(
+      "Scheduling constraints of the Jobs that prepare the OSDs. Defaults to the set's `placement`.",
+    )
     .nullable()
     .optional()
     .meta(acts("reset")),
@@ -99,7 +106,7 @@ const deviceSet = z.object({
   volumeClaimTemplates: z
     .array(claimTemplate)
     .describe(
-      "PVC templates for each OSD: data, and optionally metadata and wal. A larger size also applies to existing PVCs.",
+      "PVC templates for each OSD: one named `data`, and optionally `metadata` and `wal`. If you increase a size, existing PVCs are expanded too.",
     )
     .meta(acts("fixed")),
 });
@@ -122,7 +129,7 @@ export const storageFields = {
         acts("reported"),
       ),
       flappingRestartIntervalHours: whole(
-        "Hours until an OSD restarts that ended itself because other OSDs often reported it as down. Defaults to 0.",
+        "An OSD stops itself if other OSDs often report it as down. This field sets how many hours it then waits before it restarts. Defaults to 0.",
       ).meta(acts("reset")),
       fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write.").meta(
         acts("reported"),
@@ -144,7 +151,7 @@ export const storageFields = {
         )
         .nullable()
         .optional(),
-      onlyApplyOSDPlacement: flag("Apply only placement.osd to OSDs, not placement.all.").meta(
+      onlyApplyOSDPlacement: flag("Apply only `placement.osd` to OSDs, not `placement.all`.").meta(
         acts("reset"),
       ),
       osdMaxUpdatesInParallel: whole("Maximum number of OSDs to update at the same time.", {
@@ -159,19 +166,19 @@ export const storageFields = {
         .object({
           type: oneOf(
             ["bluestore", "bluestore-rdr"],
-            "Store type of the OSDs. No effect: Ceph's releases have only bluestore, and their ceph-volume refuses bluestore-rdr.",
+            "Store type of the OSDs. No effect: released versions of Ceph support only `bluestore`, and refuse `bluestore-rdr`.",
           ).meta({
             usual: "bluestore",
           }),
           updateStore: textLike(
             "^$|^yes-really-update-store$",
-            "Set to yes-really-update-store to re-create existing OSDs with this type.",
+            "Set to `yes-really-update-store` to re-create existing OSDs with the store type in `type`.",
           ).meta(acts("reset")),
         })
         .describe("Store of the OSDs.")
         .optional(),
       useAllNodes: flag(
-        "Use every node that can run OSD Pods. If storage.nodes is also set, new OSDs are created only within that list.",
+        "Use every node that can run OSD Pods. If `storage.nodes` is also set, the operator creates new OSDs only on the nodes in that list.",
       ).meta(acts("reset")),
     })
     .describe("Nodes and devices to use for OSDs.")

@@ -1,8 +1,7 @@
 // Which copies exist now, as the PGs report it. The rules of CRUSH only say where they should be.
 
-import type { MappedPg } from "../ceph/commands/pg.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
-import { hasUnfound, hasWord, isClean, needsRecovery } from "../ceph/pg-state.ts";
+import { isClean, mayAwaitDownOsd, mayLackObjects } from "../ceph/pg-state.ts";
 import type { SpaceFacts } from "./observe.ts";
 import { holdersOf, pgsOfPools } from "./pgs.ts";
 
@@ -24,21 +23,6 @@ export interface PresentCopies {
   readonly without: (failed: ReadonlySet<number>) => CopiesLeft;
 }
 
-/** Whether the only current copy of some objects may be on an OSD that is down. */
-const mayAwaitDownOsd = ({ state }: MappedPg): boolean =>
-  !hasWord(state, "active", "peered") || hasUnfound(state);
-
-/**
- * The target of a backfill joins `acting` when it is complete. But an OSD that recovers from the
- * PG's log is there at once, and the list does not say which OSD that is. Nor does it say which
- * OSD has the damaged copy of an inconsistent PG.
- */
-function mayLackObjects(pg: MappedPg, { size }: PoolDetail): boolean {
-  const isDegradedWithin = hasWord(pg.state, "degraded") && holdersOf(pg).length >= size;
-  const isDamaged = hasWord(pg.state, "inconsistent");
-  return mayAwaitDownOsd(pg) || isDegradedWithin || needsRecovery(pg.state) || isDamaged;
-}
-
 export function presentCopies(facts: SpaceFacts): PresentCopies {
   const running = new Set(facts.osdMap.osds.filter(({ up }) => up === 1).map(({ osd }) => osd));
   const pgs = [...pgsOfPools(facts)].flatMap(([pool, listed]) =>
@@ -47,7 +31,7 @@ export function presentCopies(facts: SpaceFacts): PresentCopies {
       .map((pg) => ({
         pool,
         osds: pg.acting.filter((osd) => running.has(osd)),
-        isInDoubt: mayLackObjects(pg, pool),
+        isInDoubt: mayLackObjects(pg.state, holdersOf(pg).length >= pool.size),
       })),
   );
   const copies = pgs.flatMap((pg) => pg.osds.map((osd) => ({ osd, pg })));
@@ -62,7 +46,7 @@ export function presentCopies(facts: SpaceFacts): PresentCopies {
     return fewest;
   };
   const now = fewestIn(pgs, new Set());
-  const areDownOsdsAwaited = facts.pgs.some(mayAwaitDownOsd);
+  const areDownOsdsAwaited = facts.pgs.some(({ state }) => mayAwaitDownOsd(state));
   return {
     ...unsettledPoolsOf(facts),
     poolsOn: (osd) => [...new Set(pgsOn(osd).map(({ pool }) => pool))],

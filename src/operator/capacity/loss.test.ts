@@ -205,6 +205,7 @@ test.each([
   ["active+recovery_wait+undersized+degraded", [0, 2]],
   ["active+degraded", [0, 2, 4]],
   ["peering", [0, 2, 4]],
+  ["stale+active+clean", [0, 2, 4]],
   ["unknown", []],
 ])("PGs that are %s do not tell which OSDs have their data", (state, acting) => {
   const facts = withPgs(spaceFacts(hostsOf(pairs, 0.1)), state, acting);

@@ -161,6 +161,32 @@ export function needsRecovery(state: string): boolean {
   return hasWord(state, "recovering", "recovery_wait", "recovery_toofull", "recovery_unfound");
 }
 
+// Which OSDs have its data?
+
+/** Whether the only current copy of some objects may be on an OSD that is down. */
+export function mayAwaitDownOsd(state: string): boolean {
+  return !hasWord(state, "active", "peered") || hasWord(state, "stale") || hasUnfound(state);
+}
+
+/**
+ * Whether an OSD in the PG's `acting` may lack objects. The target of a backfill joins that list
+ * when it is complete. But an OSD that recovers from the PG's log is there at once, and the list does
+ * not say which OSD that is. Nor does it say which OSD has the damaged copy of an inconsistent PG.
+ */
+export function mayLackObjects(state: string, hasAllOsds: boolean): boolean {
+  const isDegradedWithin = hasWord(state, "degraded") && hasAllOsds;
+  const isDamaged = hasWord(state, "inconsistent");
+  return mayAwaitDownOsd(state) || isDegradedWithin || needsRecovery(state) || isDamaged;
+}
+
+/**
+ * Whether a PG may need objects from an OSD that no longer serves it. An inconsistent PG does not:
+ * Ceph repairs it from the OSDs in `acting`.
+ */
+export function mayNeedFormerOsd(state: string): boolean {
+  return !isActive(state) || hasWord(state, "degraded");
+}
+
 // Does its data move?
 
 /**

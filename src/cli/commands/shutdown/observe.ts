@@ -21,6 +21,7 @@ import { currentPgs } from "../../../operator/ceph/commands/pg.ts";
 import { orUndefined } from "../../../operator/ceph/or-undefined.ts";
 import { countPgsThat, isActive } from "../../../operator/ceph/pg-state.ts";
 import { hasClusterId, idsOf } from "../../../operator/csi/observe/volumes.ts";
+import { presenceOf } from "../../../operator/daemons/daemon-state.ts";
 import { isMonDeployment } from "../../../operator/daemons/known-mons.ts";
 import { names } from "../../../operator/daemons/names.ts";
 import { hasEnded } from "../../../operator/daemons/pod/pods.ts";
@@ -168,7 +169,7 @@ export async function askCeph(
     const [{ osds, flags_set }, { filesystems }] = await Promise.all([osdDump(ceph), fsDump(ceph)]);
     const inactivePgs = pgs && countPgsThat(pgs, (state) => !isActive(state));
     const unready = deployments
-      .filter(({ status }) => !status?.readyReplicas)
+      .filter((each) => !presenceOf(each).isUp)
       .map(({ metadata }) => metadata.name);
     const daemons = [
       ...monmap.mons.flatMap(({ name }) => (quorum.includes(name) ? [] : `mon.${name}`)),

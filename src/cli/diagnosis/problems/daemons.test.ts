@@ -3,6 +3,7 @@ import { problemsOf } from "../../../../test/support/application-scene.ts";
 import { setPower } from "../../../../test/support/applications.ts";
 import { decideChecked } from "../../../../test/support/decide-checked.ts";
 import { osdWorld, patchSpec, readiness, withSet } from "../../../../test/support/osd-world.ts";
+import { putToSleep } from "../../../../test/support/put-to-sleep.ts";
 import {
   claimOf,
   commandsOf,
@@ -47,6 +48,18 @@ test("a changed hostname label is to be restored, before and after daemons end",
   expect(problemsOf(after)[0]?.code).toBe("DaemonDown");
   expect(commandsOf(after)).toContain(restore);
   expect(remediesOf(after)).not.toContain("node back");
+});
+
+test("nobody is to wait for a daemon that sleeps, although its Pod is about to get its node", async () => {
+  const { world, kube } = await statusScene();
+  await kube.mergePatch(Node, { name: "node2" }, { spec: { unschedulable: true } });
+  const osd = (await kube.list(Deployment, osds)).find((each) => boundTo(each) === "node2");
+  await putToSleep(world, osd?.metadata.name ?? "");
+  await world.clock.advance(60_000);
+  const seen = await observe({ kube, connector: world.ceph, clock: world.clock, namespace });
+  const nodes = seen.nodes.map((node) => ({ ...node, spec: {} }));
+
+  expect(remediesOf(decideChecked({ ...seen, nodes }))).toContain("restore its command");
 });
 
 test("an OSD whose volume is tied to a deleted node needs that node, and no placement", async () => {

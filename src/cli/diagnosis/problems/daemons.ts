@@ -18,7 +18,7 @@ import {
   storeAnswerOf,
   withoutRemoval,
 } from "../../../operator/cluster/for-commands.ts";
-import { presenceOf } from "../../../operator/daemons/daemon-state.ts";
+import { type DaemonState, stateOf } from "../../../operator/daemons/daemon-state.ts";
 import type { DaemonType } from "../../../operator/daemons/daemon-type.ts";
 import { sayLabel } from "../../../operator/daemons/image/daemon-images.ts";
 import { appOf, cephVersionLabel } from "../../../operator/daemons/labels.ts";
@@ -60,7 +60,7 @@ import { helpWithLeftover, helpWithReusedId } from "./missing-osds.ts";
 import { helpToMoveVolumes } from "./move-volumes.ts";
 import { groupTroubles, isUnknownExit } from "./troubles.ts";
 
-/** A daemon whose Pod is not ready. */
+/** A daemon that lacks a ready Pod, or sleeps. */
 export interface Away {
   /** `osd.3`, `mon a` */
   readonly name: string;
@@ -68,13 +68,14 @@ export interface Away {
   readonly deployment: Stored<Deployment>;
   readonly node: Stored<Node> | undefined;
   readonly pod: Stored<Pod> | undefined;
-  /** Undefined while it starts normally. */
+  readonly state: DaemonState;
+  /** Why it does not run; undefined if nothing shows an error. A start can fail in any state. */
   readonly trouble: Trouble | undefined;
   /** The nodes in maintenance for which it waits. */
   readonly drainedNodes: readonly Stored<Node>[];
   /**
-   * Since when it tries to start, in milliseconds since 1970; undefined if it has no Pod, or if
-   * that is about to get its node.
+   * Since when it tries to start, in milliseconds since 1970; undefined if its Pod is about to get
+   * its node.
    */
   readonly since: number | undefined;
   /**
@@ -140,6 +141,7 @@ export function daemonsAway(seen: Observed): Away[] {
   const away = (type: DaemonType, deployment: Stored<Deployment>): Away => {
     const { name: deploymentName, labels } = deployment.metadata;
     const id = labels?.["ceph_daemon_id"] ?? deploymentName;
+    const state = stateOf(deployment, { now: seen.now });
     const unready = labelled(seen.pods, "ceph_daemon_id", id).filter(
       (each) => appOf(each) === type.app && !isReady(each) && !hasRunAfter(deployment, each),
     );
@@ -152,18 +154,21 @@ export function daemonsAway(seen: Observed): Away[] {
     const needsTime =
       pod !== undefined &&
       (isStartingSlowly(seen, pod, shown) || awaitsPredecessor(seen, pod, shown));
-    const isOnItsWay = isReturning || needsTime;
+    // a label or a pause does not keep a Pod from starting
+    const isHeldDown = state.type === "held" && (state.by === "scale" || state.by === "sleep");
+    const isOnItsWay = !isHeldDown && (isReturning || needsTime);
     const found = isOnItsWay ? undefined : shown;
     const trouble = found && (exitWords[type.type]?.(found) ?? found);
     const hasStarted =
       pod?.status?.containerStatuses?.some(
-        ({ state, restartCount }) => !state?.waiting || restartCount > 0,
+        (container) => !container.state?.waiting || container.restartCount > 0,
       ) === true;
     const needsCeph = hasStarted && !["mon", "mgr", "osd", "mds"].includes(type.type);
     const name = `${type.type}${type.type === "osd" ? "." : " "}${id}`;
-    const since = pod && !isReturning ? startingSince(seen, pod, node) : undefined;
+    const triesSince = pod === undefined ? state.awaySince : startingSince(seen, pod, node);
+    const since = isReturning ? undefined : triesSince;
     const drainedNodes = pod === undefined ? [] : drainedNodesOf(seen, pod);
-    return { name, type, deployment, node, pod, trouble, drainedNodes, since, needsCeph };
+    return { name, type, deployment, node, pod, state, trouble, drainedNodes, since, needsCeph };
   };
   return daemonTypes.flatMap((type) =>
     labelled(seen.deployments, "app", type.app)
@@ -463,8 +468,8 @@ export function harmOf(
   seen: Observed,
   daemons: readonly Away[],
 ): { readonly severity: "outage" | "fault"; readonly claims: string[] } {
-  const stores = daemons.flatMap(({ deployment }) =>
-    presenceOf(deployment).isUp ? [] : (deployment.metadata.labels?.["rgw"] ?? []),
+  const stores = daemons.flatMap(({ deployment, state }) =>
+    state.isUp ? [] : (deployment.metadata.labels?.["rgw"] ?? []),
   );
   return {
     severity: stores.length > 0 ? "outage" : "fault",
@@ -483,7 +488,10 @@ function describePods({ deployment }: Away): Advice {
   );
 }
 
-/** The daemons that have been on their way for too long, and the others. */
+/**
+ * The daemons that are away without any error. Their state gives the words. It is a fault only after
+ * `patienceMs`, like all work: a slow pull of an image, or the return of a node, outlasts `starting`.
+ */
 export function startingProblems(seen: Observed, away: readonly Away[]): Problem[] {
   const { now } = seen;
   const starting = away.filter((daemon) => daemon.trouble === undefined && !isOnLostNode(daemon));
@@ -495,15 +503,14 @@ export function startingProblems(seen: Observed, away: readonly Away[]): Problem
       const are = sayAre(group.map(({ name }) => name));
       const types = typesOf(group);
       const common = { code: "DaemonStarting", explains: types, follows: types } as const;
-      if (!isLate(first))
-        return [
-          { ...common, severity: "progress", summary: `${are} not ready yet`, help: [helpToWait] },
-        ];
+      const isDown = isLate(first) || group.every(({ state }) => state.type === "down");
+      const summary = `${are} ${isDown ? "still not ready" : "not ready yet"}`;
+      if (!isLate(first)) return [{ ...common, severity: "progress", summary, help: [helpToWait] }];
       return [
         {
           ...common,
           ...harmOf(seen, group),
-          summary: `${are} still not ready`,
+          summary,
           since: first.since,
           help: [describePods(first)],
         },

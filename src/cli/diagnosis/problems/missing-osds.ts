@@ -11,6 +11,7 @@ import {
   prepareFields,
   successorOf,
 } from "../../../operator/cluster/for-commands.ts";
+import { presenceOf } from "../../../operator/daemons/daemon-state.ts";
 import { labelled } from "../../../operator/daemons/lookups.ts";
 import { hostnameOf } from "../../../operator/daemons/pod/schedulable-nodes.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
@@ -214,7 +215,7 @@ export function helpWithLeftover(
   if (osd === undefined || ceph.type !== "answered") return undefined;
   const { num_osds, num_up_osds } = ceph.health.status.osdmap;
   const ready = labelled(deployments, "app", apps.osd).filter(
-    ({ status }) => status?.readyReplicas,
+    (each) => presenceOf(each).isUp,
   ).length;
   // the map of a healthy Ceph is not read, and an OSD that crashes is not up
   const isKnown =

@@ -102,6 +102,26 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     ]);
   });
 
+  test("follows the state of a daemon that gets no Pod, and calls it a fault in the end", async () => {
+    const { world, kube } = await statusScene();
+    const labels = { app: "rook-ceph-mgr", mgr_role: "standby" };
+    const [pod] = await kube.list(Pod, { namespace, labels });
+    world.sim.faults.onStart(() => ({ type: "stuck", warning: { reason: "Slow", message: "" } }));
+    await kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+    const saidAfter = async (minutes: number) => {
+      await world.clock.advance(minutes * 60_000);
+      const seen = await observe({ kube, connector: world.ceph, clock: world.clock, namespace });
+      const [problem] = decide({ ...seen, pods: [] }).problems;
+      return `${problem?.severity}: ${problem?.summary}`;
+    };
+
+    expect([await saidAfter(1), await saidAfter(6), await saidAfter(10)]).toEqual([
+      expect.stringMatching(/^progress: mgr . is not ready yet$/),
+      expect.stringMatching(/^progress: mgr . is still not ready$/),
+      expect.stringMatching(/^fault: mgr . is still not ready$/),
+    ]);
+  });
+
   test("does not count a status of Rook, or one from before a lost quorum, as Ready", async () => {
     const { world, kube, look } = await statusScene();
     await setStatus(world, CephBlockPool, "images", { conditions: null });

@@ -11,6 +11,7 @@ import {
   Secret,
   type Stored,
 } from "../../../library/kube/index.ts";
+import { presenceOf } from "../../daemons/daemon-state.ts";
 import { identityOf } from "../../daemons/identity.ts";
 import { requestedImageOf } from "../../daemons/image/requested-image.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
@@ -138,7 +139,7 @@ async function removeAllClaims(
       what: `delete PersistentVolumeClaim ${name}`,
       request: deletionOf(world.cluster),
       ownership:
-        (mon?.status?.readyReplicas ?? 0) > 0
+        mon !== undefined && presenceOf(mon).isUp
           ? { yes: "a mon of the cluster runs on it" }
           : await ownsClaim(act, claim),
       contents: nothing,

@@ -3,6 +3,7 @@
 
 import { Deployment, deleteStored } from "../../../library/kube/index.ts";
 import { hasHadOsd, type OsdMap } from "../../ceph/commands/osd.ts";
+import { presenceOf } from "../../daemons/daemon-state.ts";
 import { withOsdId } from "../../daemons/lookups.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -80,8 +81,8 @@ export async function removeLeftovers(
     const deployment = await act.live.get(Deployment, { namespace: world.context.namespace, name });
     // the cache may still have the former Deployment
     if (deployment === undefined || osdOfDeployment(deployment)?.uuid !== osd.uuid) continue;
-    // an encrypted OSD that still runs may be the last access to its data
-    if (osd.isEncrypted && deployment.status?.readyReplicas) continue;
+    // the Pod of an encrypted OSD may be the last access to its data, even if it only sleeps
+    if (osd.isEncrypted && presenceOf(deployment).readyPods > 0) continue;
     const permit = await gate(act, {
       what: `replace Deployment ${name}`,
       request: { yes: `a new disk has become osd.${osd.id}` },

@@ -10,6 +10,7 @@ import {
 import { fsDump, withoutMds } from "../../ceph/commands/fs.ts";
 import { osdDump } from "../../ceph/commands/osd.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
+import { presenceOf } from "../../daemons/daemon-state.ts";
 import { type DaemonImage, daemonImages } from "../../daemons/image/daemon-images.ts";
 import { lastingTypes } from "../../daemons/image/lasting-types.ts";
 import { isUpdate, runningImage, type VersionPlan } from "../../daemons/image/plan-versions.ts";
@@ -264,6 +265,5 @@ const agents = (world: World, app: string) => world.deployments.filter((d) => ap
 /** Whether an agent runs with the wanted image, which therefore contains its program. */
 const isRunning = (world: World, app: string) =>
   agents(world, app).some(
-    (d) =>
-      requestedImageOf(d) === world.context.spec.image && (d.status?.availableReplicas ?? 0) > 0,
+    (d) => requestedImageOf(d) === world.context.spec.image && presenceOf(d).isUp,
   );

@@ -54,7 +54,11 @@ export function isAsleep(deployment: Deployment | undefined): boolean {
   return deployment !== undefined && putToSleep(deployment) !== undefined;
 }
 
-/** Whether the operator must leave a daemon alone: it has the label do-not-reconcile, or sleeps. */
+/**
+ * Whether the operator must not write to a Deployment: it has the label do-not-reconcile, or sleeps.
+ * That is a permission, and no state. A daemon that `heldBy` finds only scaled to 0 or paused is
+ * still managed.
+ */
 export function isUnmanaged(deployment: Deployment): boolean {
   return deployment.metadata.labels?.[doNotReconcileLabel] !== undefined || isAsleep(deployment);
 }

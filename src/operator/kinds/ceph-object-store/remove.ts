@@ -34,6 +34,7 @@ import { configDump, configRemove } from "../../ceph/commands/config.ts";
 import { getPeriod } from "../../ceph/commands/rgw.ts";
 import { deleteZone } from "../../ceph/commands/rgw-multisite.ts";
 import { listBuckets } from "../../ceph/gateway/buckets.ts";
+import { presenceOf } from "../../daemons/daemon-state.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type Dependents, sayAllDependents } from "../../reconciler/deletion/dependents.ts";
 import {
@@ -181,8 +182,7 @@ async function bucketsByGateway(
   act: Act,
 ): Promise<readonly string[] | undefined> {
   const runs = deployments.some(
-    ({ metadata, status }) =>
-      metadata.name === names.deployment(name) && (status?.readyReplicas ?? 0) > 0,
+    (each) => each.metadata.name === names.deployment(name) && presenceOf(each).isUp,
   );
   const gateway = runs ? (await findGateway(act.kube, object)).found : undefined;
   const result = gateway && (await attempt(listBuckets(act.ceph, gateway)));

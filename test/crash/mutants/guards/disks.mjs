@@ -24,7 +24,7 @@ export const mutants = [
       "osdOfDeployment(deployment)?.uuid !== osd.uuid",
       "false",
     ],
-    ["leftover-still-unlocked", "stays if", "deployment.status?.readyReplicas", "false"],
+    ["leftover-still-unlocked", "stays if", "presenceOf(deployment).readyPods > 0", "false"],
   ]),
   ...inFile(
     "src/operator/scripts/pod_volumes.py",

@@ -350,7 +350,7 @@ export const mutants = [
     name: "gate-cleans-claims-of-earlier-clusters",
     what: "a clean-up deletes an earlier cluster's claims",
     file: "src/operator/cluster/deletion/cleanup.ts",
-    find: "(mon?.status?.readyReplicas ?? 0) > 0",
+    find: "mon !== undefined && presenceOf(mon).isUp",
     put: "true",
     test: "src/operator/cluster/deletion/claims.test.ts",
     named: "outlives a clean-up",

@@ -39,7 +39,12 @@ export const mutants = [
       "!(await mayStop(world, act, osd.id, known?.up === 1))",
       "false",
     ],
-    ["removal-stops-the-source-of-a-recovery", "keeps it running", " && !mayLackObjects(pgs)", ""],
+    [
+      "removal-stops-the-source-of-a-recovery",
+      "keeps it running",
+      " && !pgs.some(({ state_name }) => mayNeedFormerOsd(state_name))",
+      "",
+    ],
     ["removal-deletes-migrating-claims", "on claims in place", ' && begun.goal !== "migrate"', ""],
     ["migration-beside-a-missing-osd", "names the id that it waits for", " && input.isWhole", ""],
   ]),

@@ -10,6 +10,7 @@ import {
   store,
   type Target,
 } from "../../../../../test/support/deletion-scene.ts";
+import { putToSleep } from "../../../../../test/support/put-to-sleep.ts";
 import { holderOf, keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
 import {
   ConfigMap,
@@ -415,6 +416,14 @@ describe("the command reports no success", () => {
 
     await expect(scene.run()).rejects.toThrow("may still need a recovery; run the command again");
     expect((await scene.get(pool))?.metadata.deletionTimestamp).toBeUndefined();
+  });
+
+  test("while the mons only sleep", async () => {
+    const scene = await afterDeleting([pool]);
+    await putToSleep(scene.world, "rook-ceph-mon-a");
+    await scene.world.clock.advance(60_000);
+
+    await expect(scene.run()).rejects.toThrow("may still need a recovery; run the command again");
   });
 
   test("without the cluster's Secret, and lets the operator form no new cluster", async () => {

@@ -17,6 +17,7 @@ import { CephCluster } from "../../../../operator/api/ceph-cluster/ceph-cluster.
 import { listIfInstalled } from "../../../../operator/api/if-installed.ts";
 import { ObjectBucketClaim } from "../../../../operator/api/object-bucket-claim/object-bucket-claim.ts";
 import { apps, names } from "../../../../operator/cluster/for-recovery.ts";
+import { presenceOf } from "../../../../operator/daemons/daemon-state.ts";
 import { appLabels } from "../../../../operator/daemons/labels.ts";
 import { operatorKinds } from "../../../../operator/kinds/index.ts";
 import { tenantOf } from "../../../../operator/reconciler/cluster-access/tenant.ts";
@@ -135,6 +136,6 @@ export async function absentOf(
 export async function hasLostMons(kube: KubeReader, namespace: string): Promise<boolean> {
   const all = await kube.list(Deployment, { namespace, labels: appLabels(apps.mon, namespace) });
   const mons = all.filter((mon) => !isDeleted(mon));
-  const down = mons.filter(({ status }) => (status?.readyReplicas ?? 0) === 0);
+  const down = mons.filter((mon) => !presenceOf(mon).isUp);
   return down.length > 0 && 2 * down.length >= mons.length;
 }

@@ -69,11 +69,6 @@ export function decideRemoval({
   return job.state === "suspended" ? "wipe" : "awaitWipe";
 }
 
-/** Whether a PG may need objects from an OSD that no longer serves it. */
-export function mayLackObjects(pgs: CopyFacts["pgs"]): boolean {
-  return !areAllActive(pgs) || hasPgWith(pgs, "degraded");
-}
-
 /** Why an OSD may hold the only copy of some data. */
 export type LossRisk = "noMgr" | "inactive" | "unfound" | "degraded" | "oneCopy";
 

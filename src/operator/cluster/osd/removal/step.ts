@@ -18,7 +18,7 @@ import {
   purgeOsd,
 } from "../../../ceph/commands/osd.ts";
 import { currentPgs } from "../../../ceph/commands/pg.ts";
-import { isClean } from "../../../ceph/pg-state.ts";
+import { isClean, mayNeedFormerOsd } from "../../../ceph/pg-state.ts";
 import { appOf, nodeLabel } from "../../../daemons/labels.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
 import { hasEnded } from "../../../daemons/pod/pods.ts";
@@ -47,7 +47,7 @@ import type { Inspection } from "../inspect.ts";
 import { isNodeGone } from "../is-node-gone.ts";
 import { removeEmptyHost } from "../remove-dead.ts";
 import type { RemovalGoal } from "./decide.ts";
-import { decideRemoval, lossRiskOf, mayLackObjects, type RemovalAction } from "./decide.ts";
+import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
 import { sayDropped, sayEnded, sayMonsLeft } from "./explain.ts";
 import { holdingPools } from "./holding-pools.ts";
 import { monsLeftWithout } from "./mons-left.ts";
@@ -229,7 +229,7 @@ async function mayStop(world: World, act: Act, id: number, isUp: boolean): Promi
   if (!hasMgr(world) || !(await isSafeToDestroy(act, id))) return false;
   if (!isUp) return true;
   const pgs = await currentPgs(act.ceph, {});
-  return pgs !== undefined && !mayLackObjects(pgs);
+  return pgs !== undefined && !pgs.some(({ state_name }) => mayNeedFormerOsd(state_name));
 }
 
 async function draining(

@@ -7,6 +7,7 @@ import {
   restorePower,
   sayOf,
 } from "../../../../test/support/mon-world.ts";
+import { putToSleep } from "../../../../test/support/put-to-sleep.ts";
 import {
   afterStart,
   failingFor,
@@ -19,6 +20,8 @@ import {
   up,
 } from "../../../../test/support/shutdown-scene.ts";
 import { KubeError, type KubeObject, Node } from "../../../library/kube/index.ts";
+import { CephCluster } from "../../../operator/api/ceph-cluster/ceph-cluster.ts";
+import { askCeph } from "./observe.ts";
 import { shutDown } from "./shutdown.ts";
 import { start } from "./start.ts";
 
@@ -148,6 +151,18 @@ describe("a start", () => {
     expect(await Promise.all(runs)).toEqual([0, 0, 0, 2, "KubeError: refused"]);
     expect(await stateOf(scene)).toEqual(up);
   });
+});
+
+test("an OSD that only sleeps is doubted while an old map shows it as up", async () => {
+  const { world } = await shutdownScene();
+  const oldMap = await world.ceph.admin().command({ prefix: "osd dump" });
+  await putToSleep(world, "rook-ceph-osd-0");
+  await world.clock.advance(60_000);
+  world.ceph.surround(({ prefix }, run) => (prefix === "osd dump" ? oldMap : run()));
+  const clusters = await world.kube.list(CephCluster);
+  const home = { namespace: "rook-ceph", clusters, record: undefined };
+
+  expect(await askCeph(toolsIn(world), home)).toMatchObject({ doubted: ["osd.0"] });
 });
 
 test("an unplanned power cut of all nodes needs no command", async () => {

@@ -1,13 +1,17 @@
 import { describe, expect, test } from "@jest/globals";
+import { exampleFilesystem } from "../../../../test/support/example-filesystem.ts";
 import { runFor } from "../../../../test/support/go-back.ts";
 import { cutPower, keyOf, request } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import { withoutReplicaSets } from "../../../../test/support/without-replica-sets.ts";
 import { Deployment, Pod, ResourceQuota } from "../../../library/kube/index.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { markOsdsOut } from "../../ceph/commands/osd.ts";
+import { doNotReconcileLabel } from "../../daemons/labels.ts";
 
-const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"], node4: ["sdb"] };
+const threeDevices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
+const devices = { ...threeDevices, node4: ["sdb"] };
 
 const edit = ({ kube }: TestWorld, spec: object) => kube.mergePatch(CephCluster, request, { spec });
 const withTier = (tier: string) => ({ labels: { all: { tier } } });
@@ -24,7 +28,10 @@ const monsAndMgrs = ["mgr-a", "mgr-b", "mon-a", "mon-b", "mon-c"];
 
 /** An edit of all daemons has passed the mons and mgrs, and has crashed osd.0. */
 async function brokenByEdit(): Promise<TestWorld> {
-  const world = await createSettledWorld({ nodes: 4, devices });
+  return breakByEdit(await createSettledWorld({ nodes: 4, devices }));
+}
+
+async function breakByEdit(world: TestWorld): Promise<TestWorld> {
   world.sim.faults.onStart(({ metadata: { annotations, labels } }) =>
     annotations?.["team"] === "bad-team" && labels?.["app"] === "rook-ceph-osd"
       ? { type: "crash", exitCode: 1 }
@@ -70,14 +77,56 @@ describe("while an edit has crashed an OSD", () => {
     expect(await daemonsWith(world, "good-team")).toHaveLength(9);
   });
 
-  test("a revert reaches the mons and mgrs, also if the OSD remains down", async () => {
-    const world = await brokenByEdit();
-    await killDisk(world, "0");
+  test.each([
+    ["this version", () => {}],
+    ["0.5.0", withoutReplicaSets],
+  ])(
+    "a revert reaches the mons and mgrs beside a dead disk, with the Role of %s",
+    async (_, grant) => {
+      const world = await brokenByEdit();
+      grant(world);
+      await killDisk(world, "0");
 
-    await edit(world, { annotations: null });
-    await runFor(world, 300, 20);
+      await edit(world, { annotations: null });
+      await runFor(world, 300, 20);
 
-    expect(await daemonsWith(world, "bad-team")).toEqual([]);
+      expect(await daemonsWith(world, "bad-team")).toEqual([]);
+    },
+  );
+
+  test.each([
+    ["has the label", { metadata: { labels: { [doNotReconcileLabel]: "" } } }, null],
+    ["is paused", { spec: { paused: true } }, null],
+    ["keeps the edit", {}, { all: null, osd: { team: "bad-team" } }],
+  ])(
+    "the mons and mgrs get their former Pods back while the OSD %s",
+    async (_, hold, annotations) => {
+      const world = await brokenByEdit();
+      await world.kube.writesAs("kubectl").mergePatch(Deployment, keyOf("rook-ceph-osd-0"), hold);
+
+      await edit(world, { annotations });
+      await runFor(world, 240, 20);
+
+      const left = await daemonsWith(world, "bad-team");
+      expect(left.filter((daemon) => daemon !== "osd-0")).toEqual([]);
+    },
+  );
+
+  test("a file system whose edit waits behind that of the mons names the OSD", async () => {
+    const world = await createSettledWorld({ nodes: 4, devices });
+    await world.kube.create(CephFilesystem, exampleFilesystem);
+    await world.settle();
+    await breakByEdit(world);
+
+    await edit(world, { labels: { mon: { tier: "tier-1" } } });
+    await world.kube.mergePatch(CephFilesystem, keyOf("myfs"), {
+      spec: { metadataServer: { labels: { tier: "tier-1" } } },
+    });
+    await runFor(world, 90, 30);
+
+    expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain(
+      "osd.0 has not come back from a change",
+    );
   });
 
   test("the mons get new network settings, which they need before any OSD", async () => {
@@ -152,8 +201,35 @@ describe("the mons and mgrs get an edit", () => {
     expect(await daemonsWith(world, "tier-1")).toEqual(["mon-a", "mon-b", "mon-c"]);
   });
 
+  const memory = (gib: number) => ({ requests: { memory: `${gib}Gi` } });
+
+  test("that makes room on the node of a changed OSD", async () => {
+    const spec = { resources: { mon: memory(10) } };
+    const world = await createSettledWorld({ nodes: 3, devices: threeDevices, spec });
+    // the operator does not see what other applications request
+    for (const nodeName of Object.keys(threeDevices))
+      await world.kube.create(Pod, {
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: keyOf(`database-${nodeName}`),
+        spec: {
+          nodeName,
+          containers: [{ name: "main", image: "database", resources: memory(10) }],
+        },
+      });
+    await runFor(world, 60, 30);
+    await edit(world, { resources: { osd: memory(16) } });
+    await runFor(world, 420, 60);
+    expect(JSON.stringify(await world.condition("Ready"))).toContain("Insufficient memory");
+
+    await edit(world, { resources: { mon: memory(2) } });
+    await runFor(world, 420, 20);
+
+    expect(await daemonsWith(world, '"2Gi"')).toEqual(["mon-a", "mon-b", "mon-c"]);
+    expect(await daemonsWith(world, '"16Gi"')).toEqual(["osd-0", "osd-1", "osd-2"]);
+  });
+
   test("that frees the quota which a changed OSD lacks", async () => {
-    const memory = (gib: number) => ({ requests: { memory: `${gib}Gi` } });
     const spec = { resources: { mon: memory(7) } };
     const world = await createSettledWorld({ nodes: 4, devices, spec });
     await runFor(world, 60, 30);

@@ -76,6 +76,16 @@ describe("what a roll-out does with its daemons", () => {
       [{ ...differs, ...away, isStopped: true }, differs],
       { relabel: ["a"], candidates: ["b"] },
     ],
+    [
+      "asks the guards about a paused one whose Pod is not ready, and does not wait for it",
+      [{ ...differs, isBack: false, isStopped: true, isPaused: true }, differs],
+      { candidates: ["a", "b"] },
+    ],
+    [
+      "asks the guards about a paused one that is halted",
+      [{ ...halted, isStopped: true, isPaused: true }],
+      { candidates: ["a"] },
+    ],
     ["changes labels immediately", [{ ...runs, lacks: "labels" }], { relabel: ["a"] }],
     [
       "waits for one that is starting",

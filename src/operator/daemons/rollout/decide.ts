@@ -44,7 +44,7 @@ export interface RolloutState {
   readonly lacksPod?: boolean;
   /** It runs or starts, and a change would leave it without a Pod until this one has ended. */
   readonly formerPod?: EndingPod;
-  /** It is scaled to 0, or paused without a ready Pod: a change stops nothing. */
+  /** It is scaled to 0, or paused without a ready Pod: no other daemon waits for it. */
   readonly isStopped?: boolean;
   /** Its Deployment is paused, so its Pod gets a new template only when a user resumes it. */
   readonly isPaused?: boolean;
@@ -129,6 +129,11 @@ const rules: readonly Rule[] = [
     fate: "leave",
     because: "no other daemon waits for it, and it could not start with its new image",
     holds: keepsImage,
+  },
+  {
+    fate: "ask",
+    because: "it would stop when a user resumes its Deployment, and it may serve by then",
+    holds: (state) => differs(state) && state.isPaused === true,
   },
   {
     fate: "relabel",
@@ -242,6 +247,7 @@ function haltedToCure(daemons: readonly RolloutState[]): ReadonlySet<RolloutStat
     state.isHalted === true &&
     state.isIncurable !== true &&
     state.keepsPod !== true &&
+    state.isPaused !== true &&
     state.isRejected !== true;
   if (!daemons.some(isCurable)) return new Set();
   const due = groupsOf(daemons).flatMap((alike) => {

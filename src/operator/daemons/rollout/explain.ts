@@ -24,6 +24,8 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
       return sayEarlier(reason.first, reason.part);
     case "brokenOsd":
       return sayBroken(reason.daemon);
+    case "paused":
+      return "its Deployment is paused; continue with `kubectl rollout resume`";
     case "overrideUnreadable":
       return `it could not start again, because Ceph cannot read ConfigMap ${names.override}`;
     case "awaits":

@@ -21,6 +21,7 @@ import { isLasting, type PodChange, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
 import { untriedNodes } from "./untried-nodes.ts";
 import type { RolloutAct, RolloutWorld } from "./world.ts";
+import { wouldRevert } from "./would-change.ts";
 
 /** A change that replaces a daemon's Pod. */
 export interface Restart extends PodChange {
@@ -46,8 +47,6 @@ export type Occasion =
 export interface Turn<Own> {
   /** A daemon of the type that is not back yet. */
   readonly awaited: string | undefined;
-  /** For the types that restart before the OSDs: the OSDs that get a further edit first. */
-  readonly brokenOsds: (() => Promise<readonly BrokenOsd[]>) | undefined;
   readonly isOneAtATime: boolean;
   /** Asks the kind, which asks Ceph. */
   readonly choose: (daemons: readonly string[]) => Promise<StopChoice<Own>>;
@@ -57,13 +56,15 @@ export interface Turn<Own> {
   readonly excludeEvictions: (daemons: readonly string[]) => Promise<boolean>;
 }
 
-/** The circumstances of some restarts. Without `turn` and `earlier`, no other daemon counts. */
+/** The circumstances of some restarts. Without `earlier`, `brokenOsds` and `turn`, no other daemon counts. */
 export interface Asking<Own> {
   readonly world: RolloutWorld;
   readonly act: Pick<RolloutAct, "kube" | "live" | "opponentOver">;
   readonly occasion: Occasion;
   /** What has to happen to the types that update before these daemons; undefined if nothing. */
   readonly earlier?: (() => Promise<Earlier | undefined>) | undefined;
+  /** For the types that restart before the OSDs: the OSDs that get a further edit first. */
+  readonly brokenOsds?: (() => Promise<readonly BrokenOsd[]>) | undefined;
   readonly turn?: Turn<Own>;
   /** The daemons do not run Ceph's image. */
   readonly hasOwnImage?: boolean | undefined;
@@ -173,8 +174,10 @@ const allJustChanged = (restarts: readonly Restart[]): Found<never> =>
 
 /** The daemon would stop when a user resumes its Deployment, whatever the guards say then. */
 function isNotPaused(restarts: readonly Restart[]): Found<never> {
-  return restarts.map(({ found }) =>
-    found !== undefined && heldBy(found) === "pause" ? { type: "later" } : undefined,
+  return restarts.map(({ daemon, found }) =>
+    found !== undefined && heldBy(found) === "pause"
+      ? held(daemon, { type: "paused" }, true)
+      : undefined,
   );
 }
 
@@ -213,18 +216,24 @@ async function earlierTypesAreDone<Own>(
   });
 }
 
-/** The OSDs get a new image, keys or network only after these daemons, so those parts go on. */
+/**
+ * The OSDs get a new image, keys or network only after these daemons, so those parts go on. So does
+ * a revert, which spreads nothing new.
+ */
 async function noOsdIsBroken<Own>(
   restarts: readonly Restart[],
-  { turn }: Asking<Own>,
+  { act, brokenOsds }: Asking<Own>,
 ): Promise<Found<Own>> {
-  const [osd] = (await turn?.brokenOsds?.()) ?? [];
+  const [osd] = (await brokenOsds?.()) ?? [];
   if (osd === undefined) return [];
   const why = { type: osd.isStarting ? "awaits" : "brokenOsd", daemon: osd.daemon } as const;
-  return restarts.map(({ daemon, wanted, found }) =>
-    found !== undefined && orderedPartOf({ wanted, found }) === undefined
-      ? { type: "held", held: { daemon, why, needsUser: !osd.isStarting }, isRefused: false }
-      : undefined,
+  return mapSomeAtOnce(
+    restarts,
+    async ({ daemon, wanted, found }): Promise<Obstacle<Own> | undefined> => {
+      const isEdit = found !== undefined && orderedPartOf({ wanted, found }) === undefined;
+      if (!isEdit || (await wouldRevert(act, { wanted, found }))) return undefined;
+      return { type: "held", held: { daemon, why, needsUser: !osd.isStarting }, isRefused: false };
+    },
   );
 }
 

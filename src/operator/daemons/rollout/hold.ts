@@ -37,6 +37,8 @@ export type HoldReason<Own> =
   | { readonly type: "notItsTurn"; readonly first: Earlier; readonly part?: OrderedPart }
   /** A change has taken this OSD down. */
   | { readonly type: "brokenOsd"; readonly daemon: string }
+  /** A user has paused its Deployment. */
+  | { readonly type: "paused" }
   /** Ceph refuses the ceph.conf in rook-config-override. */
   | { readonly type: "overrideUnreadable" }
   /** Another daemon is not back yet. */

@@ -1,5 +1,11 @@
 // The one answer to "did a change take this daemon down?". A user who tries a fix changes the
 // daemon again, so the answer rests on the change that the outage followed, not on the last one.
+//
+// The callers differ only in how much doubt stops a change, because they have different things to lose:
+// - `brakedOsds` keeps a change from further OSDs. Each doubt counts, but a second OSD may try the
+//   change that took the first, because only that tells a bad change from a dead disk.
+// - `brokenAmong` keeps it from the mons and mgrs. The OSDs wait for those in turn, so no doubt counts.
+// - `absencesOf` keeps it from later types. Nothing waits for those, so each doubt counts.
 
 import {
   type Deployment,
@@ -21,7 +27,7 @@ import { ifAllowed } from "./if-allowed.ts";
 /** Why a daemon is down. `changedAt` is in milliseconds since 1970. */
 export type OutageCause =
   /** It went down with the template that it should have. */
-  | { readonly type: "latestChange" }
+  | { readonly type: "latestChange"; readonly changedAt: number }
   /** It went down with a change, and a further edit has not brought it back. */
   | { readonly type: "earlierChange"; readonly changedAt: number }
   /** It was changed during its outage, and nothing tells any more how that began. */
@@ -93,7 +99,7 @@ export async function causeOf(
   const followsChange =
     !change.isFirst && since - change.at < (lacksNode ? stopsWithinMs : crashesWithinMs);
   if (change.isLast && !lacksChange)
-    return { type: followsChange ? "latestChange" : "afterChange" };
+    return followsChange ? { type: "latestChange", changedAt: change.at } : { type: "afterChange" };
   return followsChange && !haveOthersGoneOn(change.at)
     ? { type: "earlierChange", changedAt: change.at }
     : { type: "other" };
@@ -144,7 +150,7 @@ function lastChangeOf(found: Deployment, pods: readonly Pod[]): number {
 }
 
 /** None without the permission: the Role may be older than the operator. */
-async function replicaSetsOf(
+export async function replicaSetsOf(
   live: Pick<KubeReader, "list">,
   found: Stored<Deployment>,
 ): Promise<readonly Stored<ReplicaSet>[]> {

@@ -94,7 +94,7 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly changesIdle?: boolean;
   /** What has to happen to the types that update before this one; undefined if nothing. */
   readonly earlier: () => Promise<Earlier | undefined>;
-  readonly brokenOsds?: Turn<Own>["brokenOsds"];
+  readonly brokenOsds?: Asking<Own>["brokenOsds"];
   /**
    * Whether the objects on which the roll-out depends are unchanged in the API server since the
    * pass read them. Called before anything is created or changed. If absent, the roll-out lists the
@@ -254,7 +254,7 @@ async function takeTurn<Own>(
 
   const ask = (
     daemons: readonly string[],
-    asking: Pick<Asking<Own>, "occasion" | "turn" | "changeKey">,
+    asking: Pick<Asking<Own>, "occasion" | "brokenOsds" | "turn" | "changeKey">,
   ) =>
     askGuards(
       // a cure may keep the present image
@@ -298,7 +298,6 @@ async function takeTurn<Own>(
   const isRelief = decision.relief.length > 0 && options.choose !== undefined;
   const turn: Turn<Own> = {
     awaited: isRelief ? undefined : decision.awaited[0],
-    brokenOsds: options.brokenOsds,
     isOneAtATime: options.choose === undefined,
     choose: (daemons) => askKind(daemons, states, options),
     isAsSeen: () => options.asSeen?.() ?? areAsSeen(world, act, options, managed),
@@ -311,6 +310,7 @@ async function takeTurn<Own>(
   const rejectedSoFar = rejected.size;
   const running = await ask(isRelief ? decision.relief : decision.candidates, {
     occasion: "running",
+    brokenOsds: options.brokenOsds,
     turn,
   });
   if (rejected.size > rejectedSoFar) return result();

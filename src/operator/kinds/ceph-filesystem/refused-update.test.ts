@@ -60,6 +60,31 @@ test("a file system keeps its ranks until the new Pods of its MDSs are accepted"
   expect([ranksOf(world), await updatedMdss(world)]).toEqual([2, 4]);
 });
 
+test.each([
+  ["runs", false],
+  ["has no Pod", true],
+])("a file system stays whole while an MDS that %s is paused", async (_, losesPod) => {
+  const world = await createTestWorld({ devices, from: refused });
+  const pause = (paused: boolean) =>
+    world.kube.mergePatch(Deployment, keyOf("rook-ceph-mds-myfs-d"), { spec: { paused } });
+  await pause(true);
+  const [pod] = await world.kube.list(Pod, { labels: { mds: "myfs-d" } });
+  if (losesPod) await world.kube.delete(Pod, keyOf(pod?.metadata.name ?? ""));
+  await runFor(world, 60, 20);
+
+  await world.kube.delete(LimitRange, keyOf("small"));
+  await runFor(world, 300, 20);
+
+  expect([ranksOf(world), await updatedMdss(world)]).toEqual([2, 0]);
+  expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain(
+    "kubectl rollout resume",
+  );
+
+  await pause(false);
+  await world.settle();
+  expect([ranksOf(world), await updatedMdss(world)]).toEqual([2, 4]);
+});
+
 test("meanwhile, no MDS gets the new image: neither one without a Pod, nor a missing one", async () => {
   const world = await createTestWorld({ devices, from: refused });
   const [pod] = await world.kube.list(Pod, { labels: { mds: "myfs-c" } });

@@ -1,4 +1,5 @@
 import type { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { heldBy } from "../../daemons/daemon-state.ts";
 import { type CephImage, imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { presentPods } from "../../daemons/pod/pods.ts";
 import { sayReason } from "../../daemons/rollout/explain.ts";
@@ -35,7 +36,9 @@ export async function refusedUpdateOf(
     const change = compared(daemon, mdsDaemons.deployment(context, world.object, id, target), own);
     const image = change.found && imageOfDeployment(change.found);
     const hasNode = presentPods(seen.pods, change.found).some(({ spec }) => spec?.nodeName);
-    if (image === undefined || !hasNode) continue;
+    // an MDS that runs nowhere gets its change without the guards, unless it is paused
+    const isGuarded = hasNode || (change.found !== undefined && heldBy(change.found) === "pause");
+    if (image === undefined || !isGuarded) continue;
     const asking = { world: { ...world, ...seen }, act, occasion: "running" } as const;
     const restarts = await restartsOf(asking.world, act, [change], mdsType.fields);
     const trouble = troubleOf((await whyNotRestart(restarts, asking)).decisive);

@@ -14,12 +14,17 @@ import type { DaemonType } from "../../daemons/daemon-type.ts";
 import { type DaemonImage, imageFinder } from "../../daemons/image/daemon-images.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { appliedAt } from "../../daemons/pod/pods.ts";
-import { isLastingRefusal, restartsOf, whyNotRestart } from "../../daemons/rollout/guards.ts";
+import {
+  type Asking,
+  isLastingRefusal,
+  type Obstacle,
+  restartsOf,
+  whyNotRestart,
+} from "../../daemons/rollout/guards.ts";
 import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import { compared } from "../../daemons/rollout/observe.ts";
-import { absencesOf } from "../../daemons/rollout/older-fault.ts";
+import { absencesOf, brokenAmong, type Seen } from "../../daemons/rollout/older-fault.ts";
 import { orderedPartOf } from "../../daemons/rollout/ordered-part.ts";
-import type { RolloutWorld } from "../../daemons/rollout/world.ts";
 import { wouldChange } from "../../daemons/rollout/would-change.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 
@@ -86,7 +91,8 @@ export async function restartsBefore(
   });
   if (changes.length === 0) return undefined;
 
-  const { failed, older } = await faultsOf({ deps, ceph, world }, all, changes);
+  const seen = { ...world, nodes: await deps.kube.list(Node) };
+  const { failed, older } = await faultsOf({ deps, ceph, seen }, all, changes);
   const isBehind = (fault: Absent | undefined, { type }: PendingChange): fault is Absent =>
     fault !== undefined && turnOf(type) >= turnOf(fault.type);
   const isHeld = (change: PendingChange) =>
@@ -99,8 +105,12 @@ export async function restartsBefore(
   if (going !== undefined) {
     const { type, daemon } = going;
     if (isBehind(failed, going)) return { cause: "failed", type, daemon: failed.daemon };
-    const isKept = await isRefused(world, deps, going, types[turnOf(type)]);
-    return isKept && failed === undefined
+    const osds = type === "osd" ? [] : all.filter((each) => each.type === "osd");
+    const brokenOsds = () => brokenAmong(deps.live, osds, seen);
+    const obstacle = await obstacleOf(going, types[turnOf(type)], { world, act: deps, brokenOsds });
+    if (obstacle?.type === "held" && obstacle.held.why.type === "brokenOsd")
+      return { cause: "failed", type, daemon: obstacle.held.why.daemon };
+    return isLastingRefusal(obstacle) && failed === undefined
       ? { cause: "refused", type, daemon }
       : { cause: "restart", type };
   }
@@ -113,12 +123,11 @@ export async function restartsBefore(
  * which the changes of its type, and of all later ones, have to wait.
  */
 async function faultsOf(
-  { deps, ceph, world }: { deps: OperatorDependencies; ceph: Ceph; world: RolloutWorld },
+  { deps, ceph, seen }: { deps: OperatorDependencies; ceph: Ceph; seen: Seen },
   daemons: readonly EarlierDaemon[],
   changes: readonly PendingChange[],
 ): Promise<{ readonly failed?: Absent; readonly older?: Absent }> {
   const changing = new Set(changes.map(({ daemon }) => daemon));
-  const seen = { ...world, nodes: await deps.kube.list(Node) };
   const absent: Absent[] = [];
   for (const type of ["mon", "osd"]) {
     const ofType = daemons
@@ -147,14 +156,12 @@ async function firstChanging(
   return undefined;
 }
 
-async function isRefused(
-  world: RolloutWorld,
-  act: OperatorDependencies,
+async function obstacleOf(
   change: PendingChange,
   type: DaemonType | undefined,
-): Promise<boolean> {
-  if (type === undefined) return false;
-  const restarts = await restartsOf(world, act, [change], type.fields);
-  const { decisive } = await whyNotRestart(restarts, { world, act, occasion: "running" });
-  return isLastingRefusal(decisive);
+  asking: Omit<Asking<never>, "occasion">,
+): Promise<Obstacle<never> | undefined> {
+  if (type === undefined) return undefined;
+  const restarts = await restartsOf(asking.world, asking.act, [change], type.fields);
+  return (await whyNotRestart(restarts, { ...asking, occasion: "running" })).decisive;
 }

@@ -23,8 +23,8 @@ export const mutants = [
     [
       "last-mon-fails-unnoticed",
       "since its change",
-      'followsChange ? "latestChange"',
-      'false ? "latestChange"',
+      "return followsChange ? {",
+      "return false ? {",
     ],
     ["creation-counts-as-a-change", "is new", "!change.isFirst &&", ""],
     [
@@ -79,16 +79,32 @@ export const mutants = [
       " && orderedPartOf({ wanted, found }) === undefined",
       "",
     ],
+    [
+      "held-osd-holds-a-revert",
+      "has the label",
+      " || (await wouldRevert(act, { wanted, found }))",
+      "",
+    ],
   ]),
-  ...inFile(`${broken}.ts`, `${broken}.test.ts`, [
+  ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
+    [
+      "unready-paused-daemon-is-changed",
+      "a paused one",
+      "differs(state) && state.isPaused === true",
+      "false",
+    ],
+    ["halted-paused-daemon-is-changed", "a paused one", "state.isPaused !== true &&", ""],
+  ]),
+  ...inFile(`${engine}/older-fault.ts`, `${broken}.test.ts`, [
     ["dead-disk-holds-the-mons", "soon after a change", "!hasSurvivor(serving, changedAt)", "true"],
-    ["dead-node-holds-the-mons", "node that has died", " || hasLostNode(found, world)", ""],
-    ["quota-holds-its-remedy", "frees the quota", " || creationFailure(found)", ""],
+    ["dead-node-holds-the-mons", "node that has died", " || hasLostNode(found, seen)", ""],
+    ["quota-holds-its-remedy", "frees the quota", " || creationFailure(found) !== undefined", ""],
+    ["full-node-holds-its-remedy", "makes room", "isUnschedulable || ", ""],
     [
       "broken-osd-holds-a-revert",
       "a revert reaches",
-      'cause.type !== "latestChange" && cause.type !== "earlierChange"',
-      'cause.type === "other"',
+      'if (cause.type !== "latestChange" && cause.type !== "earlierChange") return [];',
+      'if (cause.type === "unknown") return [{ daemon, isStarting: false, changedAt: seen.now }]; if (!("changedAt" in cause)) return [];',
     ],
   ]),
   ...inFile("src/operator/cluster/osd/rollout/roll-out.ts", `${broken}.test.ts`, [

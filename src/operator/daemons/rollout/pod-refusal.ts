@@ -3,6 +3,7 @@
 
 import {
   Deployment,
+  isSameJson,
   type Job,
   type Kind,
   type Kube,
@@ -117,8 +118,11 @@ async function ask(seen: Seen, clients: Clients, change: RunningChange): Promise
     const { why: ofPresent } = await tryPod(kube, found, present);
     if (ofPresent !== undefined && exceededLimits(ofPresent).length === 0) return {};
   }
-  // a Deployment that is rejected itself stops nothing, and its error is the first to mend
-  if ((await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) !== undefined) return {};
+  // a Deployment that is rejected itself stops nothing, and its error is the first to mend. But one
+  // with another selector is deleted and created again.
+  const isUpdate = isSameJson(wanted.spec?.selector, found?.spec?.selector);
+  if (isUpdate && (await rejectionOf(() => kube.apply(Deployment, wanted, asDryRun))) !== undefined)
+    return {};
   const limitRanges = await limitRangesBehind(why, seen, clients);
   return { refusal: { type: "answer", message: why, limitRanges } };
 }

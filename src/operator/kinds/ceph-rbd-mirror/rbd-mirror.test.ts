@@ -1,7 +1,8 @@
 import { expect, test } from "@jest/globals";
 import { peerSecret } from "../../../../test/kinds/ceph-rbd-mirror/peers.ts";
 import { createScene } from "../../../../test/support/kind-scene.ts";
-import { Deployment, Secret } from "../../../library/kube/index.ts";
+import { limitRangeOf } from "../../../../test/support/namespace-limits.ts";
+import { Deployment, LimitRange, Secret } from "../../../library/kube/index.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { mirrorInfo } from "../../ceph/commands/rbd-mirror.ts";
@@ -25,9 +26,12 @@ test("a second CephRBDMirror waits, and its deletion takes nothing from the firs
   ]).toEqual([before, key]);
 });
 
-test("Rook's Deployment, with its replicas and the user's labels in its selector, is replaced", async () => {
-  const { world, put, ready, get } = await createScene();
-  await put(CephRBDMirror, "mirror", { count: 2, labels: { team: "a" } });
+/** A mirror runs in a Deployment as Rook creates it. */
+async function sceneWithRooksMirror() {
+  const scene = await createScene();
+  const { world, put, get } = scene;
+  const resources = { requests: { cpu: "1" } };
+  await put(CephRBDMirror, "mirror", { count: 2, labels: { team: "a" }, resources });
   const { metadata, spec } = (await get(Deployment, name)) ?? {};
   const { namespace = "", labels = {}, ownerReferences = [] } = metadata ?? {};
   await world.kube.delete(Deployment, { namespace, name });
@@ -38,6 +42,21 @@ test("Rook's Deployment, with its replicas and the user's labels in its selector
     metadata: { namespace, name, labels, ownerReferences },
     spec: { replicas: 2, selector: { matchLabels: template.metadata?.labels ?? {} }, template },
   });
+  await world.clock.advance(60_000);
+  return { ...scene, ofRook };
+}
+
+test("Rook's Deployment stays while the Pod of its replacement would be refused", async () => {
+  const { world, ready, get, ofRook } = await sceneWithRooksMirror();
+  const small = limitRangeOf("rook-ceph", "small", { default: { cpu: "500m" } });
+  await world.kube.create(LimitRange, small);
+
+  expect((await ready(CephRBDMirror, "mirror"))?.message).toContain("change LimitRange small");
+  expect((await get(Deployment, name))?.metadata.uid).toBe(ofRook.uid);
+});
+
+test("Rook's Deployment, with its replicas and the user's labels in its selector, is replaced", async () => {
+  const { ready, get, ofRook } = await sceneWithRooksMirror();
 
   expect(await ready(CephRBDMirror, "mirror")).toMatchObject({ status: "True" });
   const replaced = await get(Deployment, name);

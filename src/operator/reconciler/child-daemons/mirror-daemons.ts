@@ -5,15 +5,19 @@ import {
   isSameJson,
   type Kind,
 } from "../../../library/kube/index.ts";
+import { presenceOf } from "../../daemons/daemon-state.ts";
 import { daemonSelector } from "../../daemons/labels.ts";
 import {
   type Mirror,
   type MirrorProgram,
   mirrorDeployment,
 } from "../../daemons/pod/mirror-deployment.ts";
+import { sayHold } from "../../daemons/rollout/explain.ts";
+import { restartsOf, whyNotRestart } from "../../daemons/rollout/guards.ts";
 import { olderOf } from "../older-of.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../pass/outcome.ts";
 import type { Act, ChildWorld } from "../pass/pass.ts";
+import { withRejections } from "../pass/with-rejections.ts";
 import type { ChildReason } from "../status/common-reasons.ts";
 import type { Meanings } from "../status/meanings.ts";
 import { type ChildDaemons, observeDaemons } from "./child-daemons.ts";
@@ -88,7 +92,7 @@ export async function checkOldestMirror<T extends Mirror>(
 
 /**
  * Like `ensureDaemons`. First it deletes Deployments from Rook: their selectors, which cannot
- * change, contain the labels of the spec.
+ * change, contain the labels of the spec. That is a restart, so the guards decide when.
  */
 export async function ensureMirrors<T extends Mirror>(
   world: ChildWorld<T>,
@@ -97,8 +101,9 @@ export async function ensureMirrors<T extends Mirror>(
 ): Promise<StepOutcome<MirrorDaemonReason | "StepFailed">> {
   const { namespace, owner } = world;
   const seen = await observeDaemons(world, act, daemons);
+  const idOf = ({ metadata }: Deployment) => metadata.labels?.["ceph_daemon_id"] ?? "";
   const outdated = seen.own.find((found) => {
-    const id = found.metadata.labels?.["ceph_daemon_id"] ?? "";
+    const id = idOf(found);
     const isSelected = isSameJson(
       found.spec?.selector.matchLabels,
       daemonSelector(daemons.type, namespace, id),
@@ -108,6 +113,23 @@ export async function ensureMirrors<T extends Mirror>(
   if (outdated === undefined || seen.oldest === undefined)
     return ensureDaemons(world, act, daemons, { seen });
   const { name } = outdated.metadata;
+  const { type, updateTurn, fields } = daemons.type;
+  const id = idOf(outdated);
+  const wanted = daemons.deployment(seen.context, world.object, id, seen.target ?? seen.oldest);
+  const change = { daemon: `${type}.${id}`, wanted, found: outdated };
+  const around = { ...world, ...seen };
+  const { decisive } = await whyNotRestart(await restartsOf(around, act, [change], fields), {
+    world: around,
+    act,
+    occasion: presenceOf(outdated, seen.pods).isUp ? "running" : "cure",
+    earlier: () => act.restartsBefore(updateTurn),
+  });
+  if (decisive?.type === "held")
+    return waiting("UpdatingMirrors", sayHold(decisive.held, String), recheck.slowWork);
+  if (decisive?.type === "refused")
+    return withRejections(done, "UpdatingMirrors", [
+      { object: `Deployment ${name}`, trouble: decisive.trouble },
+    ]);
   await deleteStored(act.kube, Deployment, outdated);
   return waiting(
     "UpdatingMirrors",

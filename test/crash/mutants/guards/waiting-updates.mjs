@@ -5,6 +5,7 @@ const degraded = "test/degraded/degraded.test.ts";
 const store = "src/operator/kinds/ceph-object-store";
 const mons = "src/operator/cluster/mon";
 const broken = "src/operator/cluster/pods/broken-osds";
+const mirrorTest = "src/operator/kinds/ceph-rbd-mirror/rbd-mirror.test.ts";
 const filesystem = "src/operator/kinds/ceph-filesystem";
 
 /** The guards that decide what an update holds back while it waits. */
@@ -115,6 +116,17 @@ export const mutants = [
     "src/operator/daemons/pod/asleep.test.ts",
     [["stopped-daemon-is-raised", "has ended its Pod", "found.spec?.replicas === 0", "false"]],
   ),
+  ...inFile("src/operator/reconciler/child-daemons/mirror-daemons.ts", mirrorTest, [
+    [
+      "mirror-goes-before-a-refusal",
+      "Deployment stays",
+      "act, [change], fields",
+      "act, [], fields",
+    ],
+  ]),
+  ...inFile(`${engine}/pod-refusal.ts`, mirrorTest, [
+    ["other-selector-hides-a-refusal", "Deployment stays", "isUpdate && ", ""],
+  ]),
   ...inFile(`${store}/replacement.ts`, `${store}/replacement.test.ts`, [
     [
       "last-rgw-follows-a-crash",

@@ -8,7 +8,12 @@ import {
 } from "../../../src/library/kube/kinds.ts";
 import { budgetsOf } from "../../../src/library/simkube/api/evict.ts";
 import type { SimObject } from "../../../src/library/simkube/api/sim-object.ts";
-import { isOutOfService, isSound } from "../../../src/library/simkube/controllers/nodes.ts";
+import {
+  hasPower,
+  isOutOfService,
+  isSound,
+} from "../../../src/library/simkube/controllers/nodes.ts";
+import { ReplicaSet } from "../../../src/library/simkube/controllers/sim-kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { isTurn } from "../../../src/simceph/state/one-name.ts";
@@ -143,6 +148,16 @@ function runsOsd({ ceph }: Life, pod: Pod): boolean {
   return osd?.up === true && osd.pod === pod.metadata.uid;
 }
 
+/**
+ * Whether Kubernetes deletes this Pod because its node is not Ready. No budget prevents that. An
+ * update would have scaled the Pod's ReplicaSet to 0.
+ */
+function isDeletedByTaint({ user }: Life, { metadata, spec }: Pod): boolean {
+  const node = user.get(Node, { name: spec?.nodeName ?? "" });
+  const set = user.get(ReplicaSet, { namespace, name: metadata.ownerReferences?.[0]?.name ?? "" });
+  return node !== undefined && !hasPower(node) && set?.spec.replicas === 1;
+}
+
 /** No eviction and no update may make a PG inactive. */
 function judgeStop(life: Life, pod: Pod): string[] {
   const isStopped =
@@ -150,6 +165,7 @@ function judgeStop(life: Life, pod: Pod): string[] {
     pod.metadata.labels?.["app"] === "rook-ceph-osd";
   if (!isStopped || !isReady(pod) || !runsOsd(life, pod) || hasJustFailed(life) || life.isShutDown)
     return [];
+  if (isDeletedByTaint(life, pod)) return [];
   const stopping = life
     .pods("osd")
     .filter((each) => each.metadata.deletionTimestamp !== undefined && runsOsd(life, each));

@@ -127,6 +127,12 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     site: { ...site, nodes: 4, mgrs: 2 },
     deeds: [{ ...deed("nodeHalfFails", 90 * minute), which: 1 }],
   },
+  "a container runtime that stops during the maintenance of another node": {
+    deeds: [
+      { ...deed("maintenance", 90 * minute, 20 * minute), which: 0 },
+      { ...deed("nodeHalfFails", 15 * minute), which: 28 },
+    ],
+  },
   "a node that does not reach the others": {
     site: { ...site, nodes: 4 },
     deeds: [{ ...deed("nodeHalfFails", 90 * minute), which: 2 }],

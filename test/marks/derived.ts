@@ -70,7 +70,7 @@ export const derived: readonly Mark[] = [
     keys: ["mgr_role"],
     on: "the Pods of mgrs",
     is: "derived",
-    says: "`active` or `standby`; the Services of metrics and dashboard select the active mgr by it",
+    says: "`active` or `standby`; the Services of metrics and dashboard select the active mgr by this label",
   },
   {
     place: "label",
@@ -160,7 +160,7 @@ export const derived: readonly Mark[] = [
     keys: ["ceph.rook.io/csi-config-version"],
     on: "the Pods of the CSI drivers",
     is: "derived",
-    says: "the version of their ConfigMap `ceph-csi-config`; a change of the annotation makes the kubelet update that file immediately",
+    says: "the version of their ConfigMap `ceph-csi-config`; a change of the annotation makes the kubelet update the mounted copy of the ConfigMap immediately",
   },
   {
     place: "annotation",
@@ -192,7 +192,7 @@ export const derived: readonly Mark[] = [
     keys: ["reloader.stakater.com/ignore"],
     on: "the Secrets and ConfigMaps that the operator rewrites for its daemons",
     is: "derived",
-    says: "that Reloader must not restart the daemons when they change",
+    says: "that Reloader must not restart the daemons when these objects change",
   },
   {
     place: "annotation",

@@ -7,7 +7,7 @@ export const inputs: readonly Mark[] = [
     keys: ["ceph.rook.io/do-not-reconcile"],
     on: "each object that the operator reconciles, and the Deployments of daemons",
     is: "input",
-    says: "that the operator leaves the object alone",
+    says: "that the operator does not change the marked object",
   },
   {
     place: "annotation",
@@ -21,7 +21,7 @@ export const inputs: readonly Mark[] = [
     keys: ["ceph.rook.io/default-image"],
     on: "a CephCluster from the Helm chart",
     is: "input",
-    says: "that this image is the chart's default. A default image does not start an upgrade to another major version of Ceph",
+    says: "that the Ceph image in the annotation is the chart's default. A default image does not start an upgrade to another major version of Ceph",
   },
   {
     place: "annotation",
@@ -126,7 +126,7 @@ export const inputs: readonly Mark[] = [
     keys: ["rook-version", "mon_canary"],
     on: "Deployments",
     is: "input",
-    says: "that Rook has created them",
+    says: "that Rook has created the Deployment",
   },
   {
     place: "label",

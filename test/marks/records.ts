@@ -26,7 +26,7 @@ export const records: readonly RecordMark[] = [
     on: "a fence in the ConfigMap `jackdaw-fences`",
     is: "progress",
     says: "that [every OSD has had the fence](../develop/safety.md#the-record-of-a-fence), so volumes may have moved",
-    ifLost: "It is lost only with that ConfigMap.",
+    ifLost: "The record is lost only if its ConfigMap is lost.",
   },
   {
     place: "other",
@@ -68,7 +68,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secret `rook-ceph-config`",
     is: "progress",
     says: "which mons were not yet in the monmap when Ceph last answered",
-    ifLost: "Ceph's next answer restores it.",
+    ifLost: "The operator restores the record when Ceph next answers.",
   },
   {
     place: "ConfigMap",
@@ -76,7 +76,7 @@ export const records: readonly RecordMark[] = [
     on: "the cluster's namespace",
     is: "progress",
     says: "which mons were out of quorum when Ceph last answered, for Rook's tools",
-    ifLost: "Ceph's next answer restores it.",
+    ifLost: "The operator restores the record when Ceph next answers.",
   },
   {
     place: "other",
@@ -85,7 +85,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that its bucket claim was bound",
     ifLost:
-      "The bucket claim binds again. If you delete the claim before then, the bucket might be kept. The claim gets no Secret while RGW refuses the bucket's versioning or object lock.",
+      "The bucket claim binds again. If you delete the claim before it is bound again, the bucket might be kept. The claim gets no Secret while RGW refuses the bucket's versioning or object lock.",
   },
   {
     place: "other",
@@ -93,7 +93,7 @@ export const records: readonly RecordMark[] = [
     on: "the ConfigMap `jackdaw-shutdown`",
     is: "progress",
     says: "whether `jackdaw shutdown` or `jackdaw start` ran last; the later command prevails",
-    ifLost: "It is lost only with that ConfigMap.",
+    ifLost: "The record is lost only if its ConfigMap is lost.",
   },
   {
     place: "on a disk",
@@ -110,7 +110,7 @@ export const records: readonly RecordMark[] = [
     is: "progress",
     says: "that the rotation of its passphrase was interrupted",
     ifLost:
-      "If that slot had the stored passphrase, **the OSD does not open again**. Only `cryptsetup` removes a slot.",
+      "If the lost slot had the stored passphrase, **the OSD does not open again**. Only `cryptsetup` removes a slot.",
   },
   {
     place: "ConfigMap",
@@ -136,7 +136,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "that the operator has set `noout` on the only failure domain that has no PodDisruptionBudget",
     ifLost:
-      "If the record is lost just as the drain ends, the flag remains until a user removes it.",
+      "If the record is lost just as the drain ends, the flag `noout` remains until a user removes it.",
   },
   {
     place: "other",
@@ -153,7 +153,7 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "that the cluster is [shut down](../operate/shutdown.md), which nodes the command has cordoned, whether it has set `noout`, and which daemons and how many PGs were already unavailable",
     ifLost:
-      "The operator treats the planned shutdown as a failure. The cordons and the flag remain until a user removes them.",
+      "The operator treats the planned shutdown as a failure. The cordons and the flag `noout` remain until a user removes them.",
   },
   {
     place: "other",
@@ -177,18 +177,18 @@ export const records: readonly RecordMark[] = [
     keys: ["ceph*.ceph.rook.io", "objectbucket.io/finalizer"],
     on: "each object that the operator reconciles",
     is: "ownership",
-    says: "that the operator has begun to create something for it. If two CephObjectStoreUsers describe the same user, the object with the finalizer creates the user",
+    says: "that the operator has begun to create something for the object. If two CephObjectStoreUsers describe the same user, the object with the finalizer creates the user",
     ifLost:
-      "The operator sets it again. An object that is deleted meanwhile leaves its data in Ceph.",
+      "The operator sets the finalizer again. An object that is deleted meanwhile leaves its data in Ceph.",
   },
   {
     place: "tag in RGW",
     keys: ["ceph.rook.io/owner"],
     on: "the placement tags of an S3 user, and the email of an account",
     is: "ownership",
-    says: "which object has created it",
+    says: "which Kubernetes object has created the user or account",
     ifLost:
-      "The operator might assume that an administrator has created the user or account. It is then kept when its object is deleted.",
+      "The operator might assume that an administrator has created the user or account. The user or account is then kept when its object is deleted.",
   },
   {
     place: "tag in RGW",
@@ -204,7 +204,7 @@ export const records: readonly RecordMark[] = [
     keys: ["managed-by"],
     on: "a topic in RGW",
     is: "ownership",
-    says: "the namespace whose CephBucketTopic has created it",
+    says: "the namespace of the CephBucketTopic that has created the topic",
     ifLost: "The operator uses the topic's owner and destination to decide who has created it.",
   },
   {
@@ -262,7 +262,7 @@ export const records: readonly RecordMark[] = [
     keys: ["mon_cluster_log_to_stderr"],
     on: "Ceph's configuration of a single mon, such as `mon.a`, with the value `false`",
     is: "ownership",
-    says: "that the operator has silenced the mon while its kubelet reported a fault. Ceph does not record who has set an option. The operator therefore removes this option and the accompanying `log_to_stderr: false`, even if a user has set them. It keeps options that are in `cephConfig`, and options that are set for all mons",
+    says: "that the operator has silenced the mon while its kubelet reported a fault. Ceph does not record who has set an option. The operator therefore removes this option and the accompanying `log_to_stderr: false`, even if a user has set them. The operator keeps options that are in `cephConfig`, and options that are set for all mons",
     ifLost: "The mon writes no log to its container's output until a user removes `log_to_stderr`.",
   },
   {
@@ -315,7 +315,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secret of a CephObjectRealm",
     is: "identity",
     says: "the keys with which its zones replicate",
-    ifLost: "The operator reads them from a zone of the realm, if this cluster has one.",
+    ifLost: "The operator reads the keys from a zone of the realm, if this cluster has one.",
   },
   {
     place: "key of a Secret",
@@ -340,7 +340,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secrets of keyrings, and the Pods of daemons",
     is: "identity",
     says: "the [generation of a key](../develop/safety.md#keys), and the key with which a Pod has started",
-    ifLost: "The key may be rotated once more.",
+    ifLost: "The operator might rotate the key one more time.",
   },
   {
     place: "key of a Secret",
@@ -348,7 +348,7 @@ export const records: readonly RecordMark[] = [
     on: "the Secret `rook-ceph-mon`",
     is: "identity",
     says: "the generations of its keys",
-    ifLost: "The key may be rotated once more.",
+    ifLost: "The operator might rotate the key one more time.",
   },
   {
     place: "config-key",
@@ -356,7 +356,7 @@ export const records: readonly RecordMark[] = [
     on: "Ceph",
     is: "identity",
     says: "the generation of a client's key",
-    ifLost: "The key may be rotated once more.",
+    ifLost: "The operator might rotate the key one more time.",
   },
   {
     place: "other",
@@ -364,7 +364,7 @@ export const records: readonly RecordMark[] = [
     on: "the objects with keys",
     is: "identity",
     says: "which keys Rook has rotated. The operator writes it too, because Rook reads it after a return to Rook",
-    ifLost: "The key may be rotated once more.",
+    ifLost: "The operator might rotate the key one more time.",
   },
   {
     place: "other",
@@ -380,8 +380,8 @@ export const records: readonly RecordMark[] = [
     keys: ["containerPort"],
     on: "the mgrs' Deployments, if `dashboard` or `http-metrics` is below 1024",
     is: "identity",
-    says: "that the mgrs listen on such a port, which only some nodes allow. Clients might rely on that port, even while Ceph does not answer",
-    ifLost: "The mgrs move to their usual ports, and only the Service has the low port.",
+    says: "that the mgrs listen on a port below 1024, which only some nodes allow. Clients might rely on that port, even while Ceph does not answer",
+    ifLost: "The mgrs move to their usual ports, and only the Service keeps the port below 1024.",
   },
   {
     place: "other",
@@ -397,7 +397,7 @@ export const records: readonly RecordMark[] = [
     on: "the PVCs of a device set, and their Jobs and Deployments",
     is: "identity",
     says: "the place of a PVC in its set",
-    ifLost: "The set may get another PVC for that place.",
+    ifLost: "The operator might create a second PVC for the same place in the set.",
   },
   {
     place: "on a disk",
@@ -414,7 +414,7 @@ export const records: readonly RecordMark[] = [
     is: "identity",
     says: "whether the OSD moves with its PVC, and the type of its store",
     ifLost:
-      "The operator assumes that a portable OSD is bound to a node, and that node does not exist.",
+      "The operator wrongly assumes that a portable OSD is bound to a node that does not exist.",
   },
   {
     place: "other",

@@ -62,8 +62,8 @@ const ofReason: Readonly<Record<string, Expected>> = {
 };
 
 const ofCause: Readonly<Record<string, Expected>> = {
-  "no room for an OSD on its node": ["fault", "fix the problem that it names"],
-  "OSDs with a limit below their request": ["fault", "fix the problem that it names"],
+  "no room for an OSD on its node": ["fault", "If the message describes a problem, fix it"],
+  "OSDs with a limit below their request": ["fault", "If the message describes a problem, fix it"],
   "a wrong passphrase of an OSD": ["outage", "do not reboot its node"],
   // these clusters have one OSD, which is too few for any pool
   "a disk that is too small for `osdsPerDevice`": ["outage", "jackdaw disks"],

@@ -18,7 +18,7 @@ export const fileWarnings: Readonly<Record<FileWarningCode, string>> = {
   OverrideUnderFlux:
     "You use the value `configOverride` with Rook's chart and Flux. Flux can damage the text of this value, and then no Ceph daemon starts.",
   FluxUndoesOnTimeout:
-    "The cluster's HelmRelease makes Flux wait until Ceph is ready. If Ceph takes too long, Flux [undoes your change](../install/gitops.md#releases-that-flux-would-undo).",
+    "The cluster's HelmRelease makes Flux wait until Ceph is ready. If Ceph takes too long, Flux [undoes your change to the Helm release](../install/gitops.md#releases-that-flux-would-undo).",
   FluxUninstallsOnFailure:
     "Flux would [uninstall the cluster's Helm release](../install/gitops.md#releases-that-flux-would-undo) after any failed upgrade.",
   StorageNotInFiles:

@@ -124,13 +124,13 @@ function permissionsSection(): string {
 The following tables list what the operator may do. [Architecture](../develop/architecture.md#cache-and-permissions) has the reasons.
 
 \`manifests/common.yaml\` grants all these permissions for the namespace \`rook-ceph\`. Before you create a CephCluster in another namespace, create the
-Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example. The following command prints these objects for any namespace:
+Roles, their bindings and the service accounts of Ceph's Pods there. \`manifests/second-cluster.yaml\` is an example. The following command creates the Roles, bindings and service accounts in any namespace:
 
 \`\`\`sh
 kubectl -n rook-ceph exec deploy/rook-ceph-operator -- rook rights NAMESPACE | kubectl apply -f -
 \`\`\`
 
-If these objects are missing, the CephCluster reports \`MissingRights\`, and its message contains this command.
+If the Roles or their bindings are missing, the CephCluster reports \`MissingRights\`, and its message contains the command that creates them.
 
 To [fence dead nodes](../troubleshoot/dead-nodes.md), the operator also needs \`manifests/fencing.yaml\`. That file grants \`list\` on all Pods and \`patch\` on Nodes. An admission policy limits such patches to the operator's own taint.
 ${sections.join("")}`;

@@ -53,9 +53,9 @@ ${problems.join("")}
 ${warnings.join("")}
 ## Reasons of conditions and events
 
-Each resource has the conditions \`Ready\` and \`Progressing\`. \`Ready\` means that everything matches the spec. For a CephCluster, it means that
+Each resource has the conditions \`Ready\` and \`Progressing\`. \`Ready\` means that everything matches the spec. For a CephCluster, \`Ready\` means that
 all daemons run the requested version and serve clients. While a resource is being deleted, it has up to two more conditions:
-\the first is \`DeletionIsBlocked\`, and the second is \`Deleting\`, \`PoolDeletionIsBlocked\` or \`RadosNamespaceDeletionIsBlocked\`. The field
+the first is \`DeletionIsBlocked\`, and the second is \`Deleting\`, \`PoolDeletionIsBlocked\` or \`RadosNamespaceDeletionIsBlocked\`. The field
 \`phase\` is the same as in Rook: Ready, Progressing, Failure or Deleting.
 
 If a reason is also the code of a problem, it is listed with that problem. If a reason has an entry for your object's kind and an entry for "any kind", the entry for your kind applies.

@@ -11,7 +11,7 @@ export function commandsPage(): string {
   ]);
   return `# Commands
 
-This page lists the commands of \`jackdaw\`. \`jackdaw COMMAND --help\` prints the same information.
+This page lists the commands of \`jackdaw\`. \`jackdaw COMMAND --help\` prints the same information for one command.
 
 ${markdownTable(["command", "purpose"], rows)}
 The package also installs the program \`kubectl-jackdaw\`. If it is in \`PATH\`, \`kubectl jackdaw\` is the same as \`jackdaw\`. In a clone,
@@ -48,7 +48,7 @@ The JSON contains the cluster's figures and the fields \`state\`, \`operatorProg
 Amounts are in bytes. Ratios range from 0 to 1.
 With \`--without\`, the key \`without\` takes the place of \`worstDisk\` and \`worstNode\`. If several OSDs depend on the worst disk,
 \`worstDisk.device\` has the disk's \`node\` and \`name\`. If the number of PGs limits a pool, \`limit.fewPgs\` has that number.
-\`isClose\` marks a close result, and \`unsettledPgs\` counts the PGs that are degraded, moving or inactive.
+\`isClose\` says that the estimate is so near to Ceph's \`backfillfull\` limit that the real usage could end on either side of that limit. \`unsettledPgs\` counts the PGs that are degraded, moving or inactive.
 `;
 
 /** The help is plain text, in which a flag has no marks. */

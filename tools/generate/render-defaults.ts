@@ -6,10 +6,10 @@ The operator changes a few of Ceph's default settings. Your own [settings](../op
 
 | The operator's default | How to change it |
 | --- | --- |
-| The mons print a message from Ceph's cluster log only if its level is \`info\` or higher. Ceph versions older than 18.2.5 ignore this default, and print all levels. Versions 19.2.0 to 19.2.2 do the same. | Set \`mon_cluster_log_level\` in \`cephConfig.mon\`. |
+| The mons print a message from Ceph's cluster log only if its level is \`info\` or higher. Ceph versions older than 18.2.5 ignore this default, and print all levels. Versions 19.2.0 to 19.2.2 also ignore this default. | Set \`mon_cluster_log_level\` in \`cephConfig.mon\`. |
 | The metrics exporters use the log level 0. | Set \`debug_ceph_exporter\` in \`cephConfig.global\`. |
 | Each daemon may open up to 1,048,576 files. | To allow fewer files, reduce the hard limit for open files in your container runtime. |
-| In each OSD, the memory allocator may use up to 128 MiB for its thread caches. | In \`annotations.osd\` of the CephCluster, add the annotation \`TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES\`. Its value is a number of bytes. This restarts the OSDs. |
+| In each OSD, the memory allocator may use up to 128 MiB for its thread caches. | In \`annotations.osd\` of the CephCluster, add the annotation \`TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES\`. Its value is a number of bytes. Adding the annotation restarts the OSDs. |
 
 The option \`auth_allow_insecure_global_id_reclaim\` lets very old Ceph clients connect in an insecure way. If no client needs this option, the operator sets it to \`false\` in the section \`mon\` of Ceph's configuration. To use your own value, set the option in \`cephConfig.mon\`.
 

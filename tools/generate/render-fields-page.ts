@@ -34,7 +34,7 @@ export function fieldsPage(
 This page says what each kind of resource creates and deletes, and which of its fields the operator uses.
 
 ${kindsTable(crds)}
-If you set a field that has no effect yet, the operator reports the field in the status and in an event. It does not report the default values in the tables "Not reported".
+If you set a field that has no effect yet, the operator reports the field in the status and in an event. The operator does not report a field that has the default value shown in the tables "Not reported".
 An obsolete field is a field that Rook also ignores, or that this operator does not need. The operator reports obsolete fields in the status, but sends no event.
 
 In the tables, \`[]\` stands for every element of a list, and \`{a, b}\` for these keys of a map. The row of a field also applies to its nested fields, unless they have their own row. [Removing a setting](../operate/settings.md#remove-a-setting) explains the column "after removal".

@@ -112,14 +112,14 @@ This page lists the operator's flags and variables, [the defaults that it gives 
 ${markdownTable(["flag", "environment", "default", "meaning"], flags)}
 ## Settings in a ConfigMap
 
-The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace sets the same variables, as in Rook. A flag takes precedence over the ConfigMap, and the ConfigMap takes precedence over the environment. The operator watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
+The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace can also set the operator's environment variables, as in Rook. A flag takes precedence over the ConfigMap, and the ConfigMap takes precedence over the environment. The operator watches the ConfigMap. \`ROOK_LOG_LEVEL\`, \`ROOK_DISCOVER_DEVICES_INTERVAL\`,
 \`ROOK_HOSTPATH_REQUIRES_PRIVILEGED\`, \`ROOK_OBC_ALLOW_ADDITIONAL_CONFIG_FIELDS\`, \`JACKDAW_FENCE_DEAD_NODES\`, \`JACKDAW_FENCE_DELAY\`, \`JACKDAW_SERVE_METRICS\` and \`JACKDAW_SELINUX_OPTIONS\` take effect immediately. The other variables take effect when the operator restarts. For example:
 
 \`\`\`sh
 kubectl -n rook-ceph patch configmap rook-ceph-operator-config --type merge -p '{"data":{"ROOK_LOG_LEVEL":"DEBUG"}}'
 \`\`\`
 
-If a value is invalid, that setting keeps its previous value, and the operator's log says why. Other settings are not affected. After a restart of the operator, the invalid setting has the value from the environment, or its default. In the cluster, the operator does not start until it has read the ConfigMap, or has learned that the ConfigMap does not exist. Until then, \`/readyz\` and the log say why the operator waits. The following keys of Rook have no effect. If the ConfigMap or the environment gives such a key a different value than Rook's charts do, the operator logs the key:
+If a value is invalid, that setting keeps its previous value, and the operator's log says why. Other settings are not affected. After a restart of the operator, the invalid setting has the value from the environment, or its default. In the cluster, the operator does not start until it has read the ConfigMap, or has learned that the ConfigMap does not exist. Until then, \`/readyz\` and the log say why the operator waits. The following keys of Rook have no effect. The operator logs such a key if its value in the ConfigMap or the environment differs from the default of Rook's charts:
 
 ${markdownTable(["key", "what happens instead"], idle)}
 ## Kubeconfig and proxies
@@ -130,13 +130,13 @@ The operator and \`plan\` read a kubeconfig as kubectl does, and use the same cr
 | --- | --- |
 | which file | \`--kubeconfig\`, else \`KUBECONFIG\`, else \`~/.kube/config\`, else the service account of the Pod. Only \`jackdaw operator\` and \`jackdaw ceph osd remove\` prefer the service account to \`~/.kube/config\` |
 | several files | if several files define the same name, or a \`current-context\`, the first file takes precedence. Missing files are skipped. Relative paths start at the directory of their file |
-| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files are read again every 60 s. No credentials are sent to an \`http://\` server |
+| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files with credentials are read again every 60 s. No credentials are sent to an \`http://\` server |
 | server's certificate | must be in \`certificate-authority\`, or be signed by a CA in that field. An intermediate CA is enough. Without that field, the CAs of Node.js and of the system are trusted. \`SSL_CERT_FILE\` and \`SSL_CERT_DIR\` replace the system's CAs |
 | impersonation | \`as\`, \`as-uid\`, \`as-groups\`, \`as-user-extra\` |
 | \`exec\` plugins | get \`KUBERNETES_EXEC_INFO\`, and can prompt on the terminal. A plugin runs again when its credential expires or the API server rejects it |
 | kuberc | a plugin runs only if \`credentialPluginPolicy\` and \`credentialPluginAllowlist\` in \`~/.kube/kuberc\` allow it. \`KUBERC\` specifies another file, and \`KUBERC=off\` or \`KUBECTL_KUBERC=false\` ignores the file. The aliases and defaults in the file have no effect |
 | proxy | the cluster's \`proxy-url\`; else \`HTTPS_PROXY\`, or \`HTTP_PROXY\` for an \`http://\` server. The schemes are \`http\`, \`https\` and \`socks5\` |
-| no proxy | the variables do not apply to loopback, nor to the domains, addresses and networks in \`NO_PROXY\` |
+| no proxy | the proxy variables do not apply to loopback, nor to the domains, addresses and networks in \`NO_PROXY\` |
 
 The proxy variables also apply in the operator's Pod. If the Pod has \`HTTPS_PROXY\`, add the address of the Service \`kubernetes\` to \`NO_PROXY\`. You can also add the network of all Services instead, for example \`10.96.0.0/12\`.
 

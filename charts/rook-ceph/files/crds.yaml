@@ -502,7 +502,7 @@ spec:
                       maximum: 1
                     flappingRestartIntervalHours:
                       type: integer
-                      description: An OSD stops itself if other OSDs often report it as down. This field sets how many hours it then waits before it restarts. Defaults to 0.
+                      description: An OSD stops itself if other OSDs often report it as down. This field sets how many hours such an OSD waits before it restarts. Defaults to 0.
                     fullRatio:
                       type: number
                       description: Usage ratio of an OSD above which clients can no longer write.
@@ -3361,14 +3361,14 @@ spec:
                   properties:
                     size:
                       type: integer
-                      description: Number of replicas of each object. With 1, the loss of one device loses data.
+                      description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                       minimum: 0
                     requireSafeReplicaSize:
                       type: boolean
                       description: Reject a size of 1.
                     targetSizeRatio:
                       type: number
-                      description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                      description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                       minimum: 0
                     replicasPerFailureDomain:
                       type: integer
@@ -3696,7 +3696,7 @@ spec:
                       message: name cannot be changed
                 clusterID:
                   type: string
-                  description: ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to an ID derived from its names.
+                  description: ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to a hash of the Kubernetes namespace, the name of the pool, and the name of the RADOS namespace.
                   minLength: 1
                   maxLength: 36
                   x-kubernetes-validations:
@@ -3903,14 +3903,14 @@ spec:
                       properties:
                         size:
                           type: integer
-                          description: Number of replicas of each object. With 1, the loss of one device loses data.
+                          description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                           minimum: 0
                         requireSafeReplicaSize:
                           type: boolean
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -4110,14 +4110,14 @@ spec:
                         properties:
                           size:
                             type: integer
-                            description: Number of replicas of each object. With 1, the loss of one device loses data.
+                            description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                             minimum: 0
                           requireSafeReplicaSize:
                             type: boolean
                             description: Reject a size of 1.
                           targetSizeRatio:
                             type: number
-                            description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                            description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                             minimum: 0
                           replicasPerFailureDomain:
                             type: integer
@@ -5238,7 +5238,7 @@ spec:
                       message: name cannot be changed
                 clusterID:
                   type: string
-                  description: ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to an ID derived from its names.
+                  description: ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to a hash of the Kubernetes namespace, the name of the file system, and the name of the group.
                   minLength: 1
                   maxLength: 36
                   x-kubernetes-validations:
@@ -5451,14 +5451,14 @@ spec:
                       properties:
                         size:
                           type: integer
-                          description: Number of replicas of each object. With 1, the loss of one device loses data.
+                          description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                           minimum: 0
                         requireSafeReplicaSize:
                           type: boolean
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -5653,14 +5653,14 @@ spec:
                       properties:
                         size:
                           type: integer
-                          description: Number of replicas of each object. With 1, the loss of one device loses data.
+                          description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                           minimum: 0
                         requireSafeReplicaSize:
                           type: boolean
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -5846,7 +5846,7 @@ spec:
                           message: dataPoolName cannot be changed
                     preserveRadosNamespaceDataOnDelete:
                       type: boolean
-                      description: Keep the data in the shared pools after the deletion.
+                      description: Keep the data in the shared pools when this store or zone is deleted.
                     poolPlacements:
                       type: array
                       description: Placement targets, each with its own pools.
@@ -6473,7 +6473,7 @@ spec:
                       description: Use these RGWs only for clients. The RGWs of another store must then replicate the zone.
                     externalRgwEndpoints:
                       type: array
-                      description: RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.
+                      description: RGWs that run elsewhere. If you set this field, the operator creates neither pools nor Pods, and uses the first endpoint.
                       nullable: true
                       items:
                         type: object
@@ -6671,7 +6671,7 @@ spec:
                           nullable: true
                 zone:
                   type: object
-                  description: The multisite zone that the RGWs serve. The pools then belong to the CephObjectZone.
+                  description: The multisite zone that the RGWs serve. If you set this field, the pools belong to the CephObjectZone.
                   nullable: true
                   required:
                     - name
@@ -10983,14 +10983,14 @@ spec:
                       properties:
                         size:
                           type: integer
-                          description: Number of replicas of each object. With 1, the loss of one device loses data.
+                          description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                           minimum: 0
                         requireSafeReplicaSize:
                           type: boolean
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -11185,14 +11185,14 @@ spec:
                       properties:
                         size:
                           type: integer
-                          description: Number of replicas of each object. With 1, the loss of one device loses data.
+                          description: Number of replicas of each object. With a size of 1, you lose data if a single device fails.
                           minimum: 0
                         requireSafeReplicaSize:
                           type: boolean
                           description: Reject a size of 1.
                         targetSizeRatio:
                           type: number
-                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.
+                          description: Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.
                           minimum: 0
                         replicasPerFailureDomain:
                           type: integer
@@ -11378,7 +11378,7 @@ spec:
                           message: dataPoolName cannot be changed
                     preserveRadosNamespaceDataOnDelete:
                       type: boolean
-                      description: Keep the data in the shared pools after the deletion.
+                      description: Keep the data in the shared pools when this store or zone is deleted.
                     poolPlacements:
                       type: array
                       description: Placement targets, each with its own pools.
@@ -12626,7 +12626,7 @@ spec:
                   description: Prefix from which the operator generates the bucket's name.
                 additionalConfig:
                   type: object
-                  description: "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the same applies to `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed."
+                  description: "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the operator can also allow `bucketPlacement` and `bucketStorageClass`. If you remove `bucketVersioning` or `bucketObjectLock`, the bucket keeps that setting."
                   nullable: true
                   x-kubernetes-preserve-unknown-fields: true
                 objectBucketName:

@@ -32,7 +32,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "show what is wrong with a cluster, and what to do",
     details:
-      "It changes nothing. It exits with 0 if nothing is worse than a warning, with 2 if you have to act or to wait, and with 3 if clients cannot read or write. See docs/operate/check.md.",
+      "It changes nothing. The exit code is 0 if nothing is worse than a warning, 2 if you have to act or to wait, and 3 if clients cannot read or write. See docs/operate/check.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
@@ -59,7 +59,8 @@ export const commands = {
   disks: defineCommand({
     group: "Look at a cluster",
     summary: "list the OSDs' disks, and say why others are unused",
-    details: "If Ceph does not answer, it lists what Kubernetes knows, and exits with 2.",
+    details:
+      "If Ceph does not answer, the command lists only what Kubernetes knows about the disks, and exits with code 2.",
     flags: {
       ...listFlags,
       node: { value: "NAME", repeats: true, about: "list only the disks of this node" },
@@ -76,7 +77,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "estimate the free space, and the effect of a lost disk",
     details:
-      "It changes nothing. It exits with 0 whatever the estimates say, and with 1 if Ceph does not answer. See docs/disks/capacity.md.",
+      "It changes nothing. The exit code is 0 whatever the estimates say, or 1 if Ceph does not answer. See docs/disks/capacity.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
@@ -87,7 +88,10 @@ export const commands = {
       },
     },
     examples: [
-      ["capacity", "see how much more fits, and whether a disk or a node may fail"],
+      [
+        "capacity",
+        "see how much more data fits, and whether the cluster can lose a disk or a node",
+      ],
       ["capacity --without osd.3", "before you remove an OSD"],
     ],
     run: async ({ flags }, io) => (await import("./capacity/run.ts")).runCapacity(flags, io),
@@ -97,7 +101,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "list the PVCs with their images and subvolumes",
     details:
-      "It also lists the images and subvolumes that no PersistentVolume refers to. It exits with 2 if a pool or file system does not answer, if --usage reaches its timeout, or if --io cannot find some counters or Pods.",
+      "It also lists the images and subvolumes that no PersistentVolume refers to. It exits with code 2 if a pool or file system does not answer, if --usage reaches its timeout, or if --io cannot find some counters or Pods.",
     flags: {
       ...listFlags,
       usage: { about: "measure what each volume, its snapshots and the trash use" },
@@ -117,7 +121,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "test the nodes, the network and the volumes",
     details:
-      "After you confirm, it starts Pods and creates PVCs. It removes them at the end. It also works before an installation, and under Rook. It exits with 0 if nothing is worse than a warning, with 2 if a check fails, and with 1 if it cannot check or is stopped. See docs/troubleshoot/slow.md.",
+      "After you confirm, it starts Pods and creates PVCs. It removes these objects at the end. It also works before an installation, and if Rook is the operator. The exit code is 0 if nothing is worse than a warning, 2 if a check fails, and 1 if the command cannot check or is stopped. See docs/troubleshoot/slow.md.",
     flags: {
       ...clusterFlags,
       ...outputFlag,
@@ -135,7 +139,7 @@ export const commands = {
         about: "the dataDirHostPath of a cluster that does not exist yet; default: /var/lib/rook",
       },
       timeout: { value: "TIME", about: "how long each step may take; default: 2m" },
-      strict: { about: "also exit with 2 after a warning, or if something was not checked" },
+      strict: { about: "also exit with code 2 after a warning, or if something was not checked" },
       clean: { about: "only remove the objects that interrupted runs have left behind" },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
@@ -152,7 +156,7 @@ export const commands = {
     group: "Look at a cluster",
     summary: "write an archive for a bug report, without secrets",
     details:
-      "The archive contains versions, objects, events, logs and Ceph's state. It lists the parts that were unavailable. The command changes nothing.",
+      "The archive contains versions, objects, events, logs and Ceph's state. It also lists the information that the command could not collect. The command changes nothing.",
     flags: {
       write: {
         value: "FILE",
@@ -231,7 +235,7 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks files that contain objects or Helm values; see docs/install/check-manifests.md. It changes nothing. It exits with 2 if a check fails, and with 1 if it cannot check.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks files that contain objects or Helm values; see docs/install/check-manifests.md. It changes nothing. The exit code is 2 if a check fails, and 1 if the command cannot run the checks.",
     flags: {
       filename: {
         short: "f",
@@ -275,7 +279,8 @@ export const commands = {
   plan: defineCommand({
     group: "Install and run",
     summary: "print what the operator would do, and do nothing",
-    details: "It takes the flags of the operator, and exits with 2 if there is something to do.",
+    details:
+      "It takes the flags of the operator, and exits with code 2 if the operator would change something.",
     flags: {
       details: { about: "show every object, field and command, not only the summary" },
       ...outputFlag,
@@ -293,7 +298,7 @@ export const commands = {
     group: "Install and run",
     summary: "unmount all volumes, so that you can power off all nodes",
     details:
-      "It works on all CephClusters, and asks before it changes anything. It cordons the nodes, evicts the Pods that use Ceph volumes, and sets Ceph's noout flag. It exits with 0 when you can power off the nodes. It exits with 2 if volumes might still be mounted, or if a power-off would destroy a volume. It exits with 1 if it refuses or fails. See docs/operate/shutdown.md.",
+      "It works on all CephClusters, and asks before it changes anything. It cordons the nodes, evicts the Pods that use Ceph volumes, and sets Ceph's noout flag. It exits with code 0 when you can power off the nodes. It exits with code 2 if volumes might still be mounted, or if a power-off would destroy a volume. It exits with code 1 if it refuses to shut down, or fails. See docs/operate/shutdown.md.",
     flags: {
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 5m" },
       force: { about: "also delete Pods that have no controller; these Pods do not come back" },
@@ -315,7 +320,7 @@ export const commands = {
     group: "Install and run",
     summary: "undo a shutdown when the nodes are on again",
     details:
-      "It uncordons the nodes that the shutdown has cordoned, waits for Ceph, and removes Ceph's noout flag. If the cluster is not shut down, it does nothing. It exits with 2 after the timeout.",
+      "It uncordons the nodes that the shutdown has cordoned, waits for Ceph, and removes Ceph's noout flag. If the cluster is not shut down, it does nothing. It exits with code 2 if the timeout passes.",
     flags: {
       timeout: { value: "TIME", about: "how long to wait, such as 90s or 1h; default: 30m" },
       force: { about: "do not wait for Ceph, for example if a node will not come back" },
@@ -347,8 +352,8 @@ export const commands = {
   crds: defineCommand({
     group: "Install and run",
     summary: "print the CustomResourceDefinitions of Ceph's kinds",
-    flags: { write: { value: "FILE", about: "write them to this file" } },
-    examples: [["crds --write crds.yaml", "save them"]],
+    flags: { write: { value: "FILE", about: "write the CRDs to this file" } },
+    examples: [["crds --write crds.yaml", "save the CRDs in a file"]],
     run: async ({ flags }, { print }) =>
       print(await (await import("./crds/run.ts")).runCrds(flags.write)),
   }),
@@ -374,7 +379,7 @@ export const commands = {
     group: "Install and run",
     summary: "let another Kubernetes cluster use a Ceph cluster",
     details:
-      "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes cluster. These objects contain secret keys. The users get access only to what --pools and --filesystem list, so give at least one of them.",
+      "It creates users in the Ceph cluster, and prints the objects for the other Kubernetes cluster. These objects contain secret keys. The users get access only to what --pools and --filesystem list, so pass at least one of these two flags.",
     flags: {
       ...namespaceFlag("the namespace of the printed objects; default: rook-ceph-external"),
       name: {
@@ -403,7 +408,7 @@ export const commands = {
       },
       ...kubeFlags,
       conf: { value: "FILE", about: "the ceph.conf of a cluster outside Kubernetes" },
-      keyring: { value: "FILE", about: "the admin's keyring of that cluster" },
+      keyring: { value: "FILE", about: "the admin's keyring of the cluster outside Kubernetes" },
     },
     examples: [
       [
@@ -427,7 +432,7 @@ export const commands = {
     operands: "bash|zsh",
     examples: [
       ["completion bash >>~/.bashrc", "complete in every new bash"],
-      ["completion zsh >>~/.zshrc", "the same for zsh"],
+      ["completion zsh >>~/.zshrc", "complete in every new zsh"],
     ],
     run: async ({ operands }, { print, program }) =>
       print((await import("../frame/completion.ts")).scriptFor(operands, program)),
@@ -477,7 +482,7 @@ export const commands = {
     group: "Repair",
     summary: "bring back a cluster after a disaster",
     details:
-      "It cancels a pending deletion of a cluster or of its objects. It also restores a Ceph cluster that has lost its Kubernetes cluster, its quorum, its Secret or its mon stores. It asks before it changes anything. It exits with 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
+      "It cancels a pending deletion of a cluster or of its objects. It also restores a Ceph cluster that has lost its Kubernetes cluster, its quorum, its Secret or its mon stores. It asks before it changes anything. It exits with code 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: {
@@ -519,9 +524,9 @@ export const commands = {
         about:
           "a backup file, from which to restore what is no longer on the disks or in Kubernetes",
       },
-      key: { value: "FILE", about: "the file with the private key for that backup" },
+      key: { value: "FILE", about: "the file with the private key that opens the backup" },
       ...kubeFlags,
-      rebuild: { about: "allow it to rebuild the mons' store from the OSDs" },
+      rebuild: { about: "allow the command to rebuild the mons' store from the OSDs" },
       "without-backup": {
         about: "finish a recovery that began with --from, but without that backup",
       },
@@ -547,7 +552,7 @@ export const commands = {
     group: "Repair",
     summary: "print the PersistentVolumes that Kubernetes has lost",
     details:
-      "It changes nothing. Each PersistentVolume has the reclaim policy Retain, and is reserved for its previous PVC. Apply the PersistentVolumes before the PVCs. Standard error says what the command leaves out, and why. It exits with 2 if a pool or file system does not answer.",
+      "It changes nothing. Each PersistentVolume has the reclaim policy Retain, and is reserved for its previous PVC. Apply the PersistentVolumes before the PVCs. Standard error says what the command leaves out, and why. It exits with code 2 if a pool or file system does not answer.",
     flags: {
       ...clusterFlags,
       claim: {
@@ -582,7 +587,7 @@ export const commands = {
     group: "Repair",
     summary: "give bucket claims their previous buckets and keys",
     details:
-      "It asks before it changes anything, and deletes nothing. It exits with 2 if a store does not answer.",
+      "It asks before it changes anything, and deletes nothing. It exits with code 2 if an object store does not answer.",
     flags: {
       ...clusterFlags,
       only: {
@@ -605,12 +610,12 @@ export const commands = {
     group: "Repair",
     summary: "remove OSDs that are down",
     details:
-      "It runs in a Pod of the operator's image: Rook's Job and Rook's kubectl plugin call it. It exits with 1 if an OSD is up.",
+      "It runs in a Pod of the operator's image: Rook's Job and Rook's kubectl plugin call it. It exits with code 1 if one of the listed OSDs is up.",
     flags: {
       "osd-ids": { value: "0,3", about: "the OSDs to remove" },
       "force-osd-removal": {
         value: "BOOL",
-        about: "true: remove them even if Ceph says that data would be lost",
+        about: "true: remove the OSDs even if Ceph says that data would be lost",
       },
       "preserve-pvc": { value: "BOOL", about: "accepted for Rook's Job; it has no effect" },
     },

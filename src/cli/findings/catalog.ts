@@ -17,8 +17,9 @@ export const catalog = {
   "The command and the operator": {
     Incomplete: {
       meaning:
-        "The command could not read something, because you do not have a permission, or because a request has failed. It lists what it has not checked.",
-      remedy: "Ask for the permissions that it lists, or try again.",
+        "The `jackdaw` command could not read a part of the cluster's state, because you do not have a permission, or because a request has failed. It lists what it has not checked.",
+      remedy:
+        "If permissions are missing, ask for those that the command lists. If a request has failed, run the command again.",
     },
     ClusterMissing: {
       meaning: "The namespace has no CephCluster.",
@@ -26,8 +27,8 @@ export const catalog = {
     },
     HealthOutdated: {
       meaning:
-        "The operator's check of an external cluster is 15 minutes overdue, so the current state of that cluster is unknown. If Rook is the operator, this is a fault. If the command finds no operator, it is a warning.",
-      remedy: "Run `ceph status` on the provider, and read the operator's log.",
+        "The operator's check of an external cluster is 15 minutes overdue, so the current state of that cluster is unknown. The severity is `FAULT` if Rook is the operator, and `WARNING` if the command finds no operator.",
+      remedy: "Run `ceph status` in the external cluster, and read the operator's log.",
     },
     OperatorDown: {
       meaning:
@@ -42,17 +43,19 @@ export const catalog = {
     OperatorFailing: {
       meaning:
         "Rook has an error that no status shows. Either Rook has logged the same error for 3 minutes, or it has stopped trying to set up a mgr module or the ServiceMonitor. This is a warning.",
-      remedy: "Read the error, and the operator's log around it.",
+      remedy: "Read the error, and the lines before and after it in the operator's log.",
     },
     ClusterUnattended: {
       meaning:
-        "Rook runs, but its check of this cluster is 15 minutes overdue. If the operator runs in another namespace, it might be watching only that namespace.",
-      remedy: "Check `ROOK_CURRENT_NAMESPACE_ONLY`, or restart the operator.",
+        "Rook runs, but its check of this cluster is 15 minutes overdue. If the operator runs in another namespace, it might be watching only its own namespace.",
+      remedy:
+        "Check that the operator's setting `ROOK_CURRENT_NAMESPACE_ONLY` is not `true`, or restart the operator.",
     },
     UpdateUnfinished: {
       meaning:
         "If Rook is the operator, some daemons have remained on a different version of Rook or Ceph for 15 minutes. The command shows the taints of their nodes, and the reason that Rook gives. If Jackdaw is the operator, some daemons do not run the same image as the mons yet. In that case, the severity is `PROGRESS` for the first 15 minutes.",
-      remedy: "Under Rook, remove the obstacle, and restart the operator. Under Jackdaw, wait.",
+      remedy:
+        "If Rook is the operator, fix the cause that the command shows, and restart the operator. If Jackdaw is the operator, wait.",
     },
     Recovering: {
       meaning: "`jackdaw recover` has begun a recovery, and has stopped daemons for it.",
@@ -76,7 +79,8 @@ export const catalog = {
     ClaimsBeingDeleted: {
       meaning:
         "The PVCs of mons or OSDs are being deleted. They still exist only because Pods use them.",
-      remedy: "Restart nothing until their volumes have the reclaim policy `Retain`.",
+      remedy:
+        "Do not restart any Pod until the PersistentVolumes of these PVCs have the reclaim policy `Retain`.",
     },
   },
   Objects: {
@@ -126,9 +130,9 @@ export const catalog = {
     },
     MirroringUnwell: {
       meaning:
-        "The mirroring of a pool or RADOS namespace has one of these problems: Ceph reports it as unhealthy, the copy of an image is far behind its schedule, or neither cluster copies an image. The last two are Jackdaw's own checks. If images are only syncing, or if no image is mirrored, this is a note.",
+        "The mirroring of a pool or RADOS namespace has one of these problems: Ceph reports it as unhealthy, the copy of an image is far behind its schedule, or neither cluster copies an image. Jackdaw itself checks for the last two problems. If images are only syncing, or if no image is mirrored, this is a note.",
       remedy:
-        "Check the CephRBDMirror of the cluster that receives the images, and its connection to the source.",
+        "In the cluster that receives the images, check the CephRBDMirror and its connection to the source cluster.",
     },
   },
   "Nodes and Pods": {
@@ -140,7 +144,7 @@ export const catalog = {
       meaning:
         "Daemons were evicted from a cordoned node, and are waiting for it to return. The node might be powered off. The severity is `PROGRESS`, or `OUTAGE` if clients cannot read or write. The problem becomes the fault `DaemonDown` or `NodeNotReady` in two cases: `osdMaintenanceTimeout` has passed, or the node is lost before its daemons and volumes have left it.",
       remedy:
-        "Stop no other node, and uncordon this one when its maintenance is over. If there is an outage, bring the node back now.",
+        "Do not stop any other node. Uncordon the cordoned node when its maintenance is over. If there is an outage, bring that node back now.",
     },
     NodeUnwell: {
       meaning:
@@ -150,7 +154,8 @@ export const catalog = {
     HostnameChanged: {
       meaning:
         "A node's label `kubernetes.io/hostname` has changed. The node's mons and OSDs still run, but their node selectors have the previous value. After a restart, their Pods cannot be scheduled.",
-      remedy: "Restore the label before you restart these daemons.",
+      remedy:
+        "Set the label back to its previous value before you restart the node's mons or OSDs.",
     },
     DaemonDown: {
       meaning:
@@ -175,7 +180,7 @@ export const catalog = {
     },
     PodFailing: {
       meaning:
-        "A Pod or Job has been failing for 2 minutes, or has not been ready for 10 minutes. It belongs to Ceph, Rook or the drivers, but is not a Ceph daemon. The command reports a failed Job for one day. The same applies to an evicted Pod that no ready Pod has replaced. If a standby provisioner cannot be scheduled, the severity is only `NOTE`.",
+        "A Pod or Job has been failing for 2 minutes, or has not been ready for 10 minutes. It belongs to Ceph, Rook or the drivers, but is not a Ceph daemon. For one day, the command reports a failed Job, or an evicted Pod that no ready Pod has replaced. If a standby provisioner cannot be scheduled, the severity is only `NOTE`.",
       remedy:
         "Fix the cause that the error describes. Delete an evicted Pod or a failed Job that you have dealt with.",
     },
@@ -191,8 +196,9 @@ export const catalog = {
     },
     DrainBlocked: {
       meaning:
-        "A PodDisruptionBudget blocks the eviction of daemons from a cordoned node. If other daemons have used up the allowed disruptions for 5 minutes, the command lists those daemons.",
-      remedy: "Bring these daemons back, or continue the drain as `jackdaw status` describes.",
+        "A PodDisruptionBudget blocks the eviction of daemons from a cordoned node. If the cause is that other daemons have been unavailable for 5 minutes, the command lists those daemons.",
+      remedy:
+        "Bring the unavailable daemons back, or continue the drain as `jackdaw status` describes.",
     },
   },
   Mons: {
@@ -208,7 +214,7 @@ export const catalog = {
     },
     CephUnreachable: {
       meaning:
-        "Most mons run, but Ceph has not answered the command within 7 s. The command then takes its figures from the CephCluster's status. In the first 30 s after a mon's Pod was replaced, the severity is `PROGRESS`. An object can also have this code as the reason of its condition. If it still has this reason after all of Ceph has been healthy for 2 minutes, this is a fault: the operator cannot reach the OSDs or the gateways.",
+        "Most mons run, but Ceph has not answered the command within 7 s. The command then takes its figures from the CephCluster's status. In the first 30 s after a mon's Pod was replaced, the severity is `PROGRESS`. An object can also have this code as the reason of its condition. If the object still has this reason after Ceph has been healthy for 2 minutes, this is a fault. In that case, the operator cannot reach the OSDs or the gateways.",
       remedy: "Read the logs of the mons, and check the network between their nodes.",
     },
     MonsCutOff: {
@@ -222,7 +228,7 @@ export const catalog = {
       remedy: "Read the logs of the failing mons. Check their CPU usage and their disks.",
     },
     MonHangs: {
-      meaning: "A mon has not noticed that the quorum continues without it.",
+      meaning: "A mon is no longer in the quorum, but has not noticed this itself.",
       remedy: "Check the mon's CPU usage and its disk.",
     },
     MonStoreOld: {
@@ -234,12 +240,13 @@ export const catalog = {
     MonServiceWrong: {
       meaning: "The Service of a mon is missing, or does not have the address of that mon.",
       remedy:
-        "If another Service has taken the address, delete that Service. Under Rook, create the mon's Service again, with the mon's address as its `clusterIP`.",
+        "If another Service has taken the mon's address, delete that other Service. If Rook is the operator, create the mon's Service again, with the mon's address as its `clusterIP`.",
     },
     MonFamilyWrong: {
       meaning:
         "Rook is the operator, and the mons do not answer. The first IP address of their Pods is not in the IP family that `network.ipFamily` specifies.",
-      remedy: "Configure the Pod network so that a Pod's first address is in that IP family.",
+      remedy:
+        "Configure the Pod network so that a Pod's first address is in the IP family of `network.ipFamily`.",
     },
     MonAddressesChanged: {
       meaning: "Most mons use the host network, and the IP addresses of their nodes have changed.",
@@ -253,7 +260,7 @@ export const catalog = {
     },
     EndpointsBeingDeleted: {
       meaning:
-        "Under Rook, the ConfigMap `rook-ceph-mon-endpoints` is being deleted. If your cluster is new, the ConfigMap is left over from an earlier cluster.",
+        "Rook is the operator, and the ConfigMap `rook-ceph-mon-endpoints` is being deleted. If your cluster is new, the ConfigMap is left over from an earlier cluster.",
       remedy: "Save this ConfigMap and the Secret `rook-ceph-mon` before you remove a finalizer.",
     },
   },
@@ -265,7 +272,7 @@ export const catalog = {
     },
     PlacementGroupsInactive: {
       meaning:
-        "Placement groups are inactive, so their clients wait. If a pool's CRUSH rule finds too few OSDs, the command shows which root, device class or failure domains are missing. The command also reports a fault if no mgr reports the state of the placement groups, and so many OSDs are down that some placement groups could be inactive.",
+        "Placement groups are inactive, so their clients wait. If a pool's CRUSH rule finds too few OSDs, the command shows which root, device class or failure domains are missing. If no mgr reports the state of the placement groups, the command counts the OSDs that are down. It reports a fault if so many are down that some placement groups could be inactive.",
       remedy:
         "Bring back the OSDs that are down, or add the OSDs that the CRUSH rule needs. If all OSDs are up but the placement groups keep peering, check the network between the OSDs.",
     },
@@ -278,7 +285,7 @@ export const catalog = {
       meaning:
         "The OSDs of placement groups answer each other late, so reads wait. This is a fault unless OSDs have started or stopped in the last minute.",
       remedy:
-        "Check the network, load and clocks of their nodes. If placement groups on a new OSD remain laggy, run `ceph pg repeer PG` for one of these placement groups. In pools with one replica, the operator does this itself.",
+        "Check the network, load and clocks of the nodes of these OSDs. If placement groups on a new OSD remain laggy, run `ceph pg repeer PG` for one of these placement groups. In pools with one replica, the operator runs this command itself.",
     },
     DiskSlow: {
       meaning:
@@ -290,7 +297,7 @@ export const catalog = {
       meaning:
         "Most or all disks of a device class are persistently slow, so no single disk stands out. Only disks that report a latency are counted.",
       remedy:
-        "Find the busy PVC with `jackdaw volumes --io`. If the load is low, check the listed disks.",
+        "Find the busy PVC with `jackdaw volumes --io`. If the load is low, check the disks that `jackdaw status` lists.",
     },
     DiskFailing: {
       meaning: "The disk of an OSD has failed its SMART self-assessment.",
@@ -300,7 +307,7 @@ export const catalog = {
     DiskWorn: {
       meaning: "A disk has used at least 90% of the writes for which it is rated.",
       remedy:
-        "Plan its replacement. `jackdaw capacity --without` says whether other disks can take its replicas.",
+        "Plan to replace the disk. `jackdaw capacity --without` says whether other disks can take its replicas.",
     },
     ObjectsUnfound: {
       meaning: "Ceph knows that some objects exist, but cannot find them on any OSD that is up.",
@@ -318,7 +325,7 @@ export const catalog = {
     CopiesNotRestored: {
       meaning:
         "Placement groups are missing replicas, and Ceph cannot restore them. The cause is a flag, too little free space, or too few OSDs.",
-      remedy: "Remove the flag, or add disks.",
+      remedy: "If a Ceph flag blocks the recovery, remove that flag. Otherwise, add disks.",
     },
     DataMisplaced: {
       meaning:
@@ -345,7 +352,8 @@ export const catalog = {
         "Set the balancer mode to `upmap`. Then remove each `pg_upmap_primary` entry that `ceph osd dump` lists, with the command that the message names. See also [ReadBalancer](#readbalancer).",
     },
     RootsOverlap: {
-      meaning: "The autoscaler skips pools, because only some pools have a device class.",
+      meaning:
+        "Ceph's PG autoscaler does not adjust the number of placement groups of some pools. The cause is that some pools have a device class, while others have none.",
       remedy: "Give every pool a device class.",
     },
   },
@@ -364,7 +372,7 @@ export const catalog = {
       meaning:
         "The CSI driver is not available on an application's node. One of these is the cause: the driver's Pods do not tolerate a taint of the node, their placement excludes the node, or they use a different kubelet directory than the node.",
       remedy:
-        "Change `spec.nodePlugin` of the Driver. If you use a Rook version older than 1.20, change Rook's settings instead.",
+        "Correct the tolerations, placement or kubelet directory in `spec.nodePlugin` of the Driver object. If you use a Rook version older than 1.20, change Rook's settings instead.",
     },
     DriverHangs: {
       meaning: "A call to the CSI driver has not returned, although the pool is available in Ceph.",
@@ -378,23 +386,25 @@ export const catalog = {
     },
     KubeletFolderDiffers: {
       meaning: "The driver says `staging path … does not exist on node`.",
-      remedy: "Set `nodePlugin.kubeletDirPath` of the Driver.",
+      remedy:
+        "In the Driver object, set `nodePlugin.kubeletDirPath` to the directory of the node's kubelet.",
     },
   },
   "A PVC is stuck in Pending": {
     ClaimMissing: {
-      meaning: "The Pod that you have named uses a PVC that does not exist.",
+      meaning: "The Pod that you have passed to `jackdaw status` uses a PVC that does not exist.",
       remedy:
         "Create the PVC, or correct its name in the Pod. If the Pod's StatefulSet cannot create the PVC, the command quotes the event. Fix the cause in that event, such as a ResourceQuota.",
     },
     ClassMissing: {
       meaning: "A PVC specifies a StorageClass that does not exist, or specifies none.",
-      remedy: "Create the class, or create the PVC again.",
+      remedy:
+        "Create the missing StorageClass, or create the PVC again with an existing StorageClass.",
     },
     PoolMissing: {
       meaning: "The StorageClass names a pool that does not exist.",
       remedy:
-        "Create the pool, or create the class again. Kubernetes does not let you change the parameters of a StorageClass. Existing volumes are kept when you delete the class.",
+        "Create the missing pool, or create the StorageClass again with an existing pool. Kubernetes does not let you change the parameters of a StorageClass. Existing volumes are kept when you delete the class.",
     },
     PoolErasureCoded: {
       meaning: "The StorageClass names an erasure coded pool, which cannot contain images.",
@@ -403,7 +413,8 @@ export const catalog = {
     },
     FilesystemMissing: {
       meaning: "The StorageClass names a file system that does not exist.",
-      remedy: "Create the file system, or create the class again.",
+      remedy:
+        "Create the missing file system, or create the StorageClass again with an existing file system.",
     },
     SubvolumeGroupMissing: {
       meaning: "The file system does not have the subvolume group for the driver's volumes.",
@@ -413,12 +424,13 @@ export const catalog = {
       meaning:
         "The StorageClass has a wrong `clusterID`. If the error is `error fetching configuration`, the drivers do not have the addresses of the mons.",
       remedy:
-        "Create the class again, or check that ceph-csi-operator runs and has a ClientProfile of that name.",
+        "If the `clusterID` is wrong, create the StorageClass again with the right value. Otherwise, check that ceph-csi-operator runs, and that a ClientProfile has the `clusterID` as its name.",
     },
     SecretMissing: {
       meaning:
         "The driver does not get a Secret that it needs. Either the StorageClass or the volume does not specify the Secret, or the specified Secret does not exist.",
-      remedy: "Create the Secret, or create the class again.",
+      remedy:
+        "Create the missing Secret, or create the StorageClass again so that it specifies the Secret.",
     },
     KeyRefused: {
       meaning:
@@ -428,21 +440,25 @@ export const catalog = {
     AccessModeUnsupported: {
       meaning:
         "The PVC requests something that the driver does not support, such as a file system on RBD with `ReadWriteMany`.",
-      remedy: "Create the PVC again.",
+      remedy:
+        "Create the PVC again, with an access mode and a volume mode that the driver supports.",
     },
     SourceUnusable: {
       meaning: "The driver cannot use the PVC's `dataSource`.",
-      remedy: "Repair the source, or create the PVC again.",
+      remedy:
+        "Repair the snapshot or PVC in `dataSource`, or create the PVC again with another source.",
     },
     FeaturesRefused: {
       meaning:
         "The features of an RBD image are refused. One of these is the cause: `imageFeatures` of the StorageClass contains an unknown feature, it is missing a feature that another feature needs, or the image has a feature that even a recent kernel does not support, such as `journaling`.",
-      remedy: "Create the class again, or disable the feature in the image.",
+      remedy:
+        "Create the StorageClass again with corrected `imageFeatures`, or disable the unsupported feature in the image.",
     },
     TopologyUnmatched: {
       meaning:
         "None of the nodes that run the driver has the topology that the StorageClass requests.",
-      remedy: "Label the nodes, and set the driver's `domainLabels`.",
+      remedy:
+        "Give the nodes the topology labels, and list these labels in the driver's `domainLabels`.",
     },
     QuotaReached: {
       meaning:
@@ -471,10 +487,11 @@ export const catalog = {
   "A Pod cannot mount": {
     CephBlocked: {
       meaning: "Ceph does not serve the volume's pool or file system.",
-      remedy: "Repair Ceph first.",
+      remedy: "First fix the problems that `jackdaw status` reports for Ceph.",
     },
     VolumeOnOtherNode: {
-      meaning: "A `ReadWriteOnce` volume is in use on another node: `Multi-Attach error`.",
+      meaning:
+        "A `ReadWriteOnce` volume is in use on another node. The event contains `Multi-Attach error`.",
       remedy: "Stop the Pod on the other node. Do not delete the VolumeAttachment.",
     },
     VolumeNotDetached: {
@@ -494,7 +511,7 @@ export const catalog = {
       meaning:
         "The RBD image is a [mirrored copy](../sites/mirroring.md) whose primary image is in another cluster, so Pods cannot write to it here.",
       remedy:
-        "Use the volume in the other cluster. If that cluster is lost, fail over to this one.",
+        "Use the volume in the other cluster. If the other cluster is lost, fail over to this cluster.",
     },
     VolumeGone: {
       meaning:
@@ -503,7 +520,7 @@ export const catalog = {
     },
     VolumeIncomplete: {
       meaning: "A static PersistentVolume is missing attributes.",
-      remedy: 'Create it again with `staticVolume: "true"`.',
+      remedy: 'Create the PersistentVolume again with `staticVolume: "true"`.',
     },
     MountBroken: {
       meaning:
@@ -514,7 +531,7 @@ export const catalog = {
     NodeFenced: {
       meaning: "The node's address is on Ceph's blocklist.",
       remedy:
-        "Reboot the node. If the operator has fenced the node, it then removes the fence. Otherwise, remove the blocklist entry yourself.",
+        "Reboot the node. If the operator has fenced the node, the operator removes the fence after the reboot. Otherwise, remove the blocklist entry yourself.",
     },
     NodeLacksDevices: {
       meaning: "The node is a container without the host's `/dev`.",
@@ -522,34 +539,36 @@ export const catalog = {
     },
     DeviceBusy: {
       meaning: "Multipath or an old mount is using the volume's device.",
-      remedy: "Free the device.",
+      remedy: "Make multipath release the device, or unmount the old mount.",
     },
     KernelModuleMissing: {
       meaning: "The node's kernel does not have the module `rbd` or `ceph`.",
-      remedy: "Load the module.",
+      remedy: "Load the missing module on the node.",
     },
     KernelTooOld: {
       meaning:
         "The node's kernel does not support one of these: a feature of the RBD image, Ceph's protocol msgr2, or the type of the key.",
-      remedy: "Update the kernel, remove the feature, or use [`aes` keys](../operate/keys.md).",
+      remedy:
+        "Update the kernel. Alternatively, remove the unsupported feature from the image, or use [`aes` keys](../operate/keys.md) if the key type is the cause.",
     },
     KernelRefusesOptions: {
       meaning: "The node's kernel refuses a mount option.",
-      remedy: "Remove the option.",
+      remedy: "Remove the mount option that the kernel refuses.",
     },
     FilesystemCorrupt: {
       meaning: "`fsck` fails on the file system in the RBD image.",
-      remedy: "Take a snapshot before any repair.",
+      remedy: "Take a snapshot of the volume before you try to repair its file system.",
     },
     RelabelingFails: {
       meaning:
-        "The container runtime does not finish labeling the files for SELinux: `CreateContainerError`.",
-      remedy: "Mount with the option `context=`.",
+        "The container runtime does not finish labeling the volume's files for SELinux. The Pod shows `CreateContainerError`.",
+      remedy: "Mount the volume with the SELinux mount option `context=`.",
     },
     ChangingOwnership: {
       meaning:
         "The kubelet is changing the group of each file in the volume to the Pod's `fsGroup`.",
-      remedy: "Wait, and set `fsGroupChangePolicy: OnRootMismatch`.",
+      remedy:
+        "Wait. To make later starts faster, set `fsGroupChangePolicy: OnRootMismatch` in the Pod's `securityContext`.",
     },
     PodNotReady: {
       meaning:
@@ -563,13 +582,13 @@ export const catalog = {
     },
     VolumeWaiting: {
       meaning: "A PVC or a Pod waits, and nothing reports an error.",
-      remedy: "Read its events, and the log of the driver.",
+      remedy: "Read the events of the PVC or Pod, and the log of the driver.",
     },
   },
   "A volume is not deleted": {
     PodHeld: {
       meaning: "A deleted Pod is stuck in `Terminating`, because it has finalizers.",
-      remedy: "Repair the controller that should remove them.",
+      remedy: "Repair the controller that should remove the finalizers.",
     },
     VolumeNotUnmounted: {
       meaning: "A deleted Pod is stuck in `Terminating`, because its volume is still mounted.",
@@ -577,11 +596,11 @@ export const catalog = {
     },
     ClaimInUse: {
       meaning: "A deleted PVC remains while a Pod uses it.",
-      remedy: "Delete that Pod.",
+      remedy: "Delete the Pod that uses the PVC.",
     },
     ClaimHeld: {
       meaning: "A deleted PVC remains, because it has finalizers.",
-      remedy: "Repair the controller that should remove them.",
+      remedy: "Repair the controller that should remove the finalizers.",
     },
     VolumeHeld: {
       meaning: "A deleted PersistentVolume remains while its PVC exists.",

@@ -13,8 +13,9 @@ export const daemonEntries = {
   },
   MDSTaken: {
     meaning:
-      "A file system that has no CephFilesystem is using an MDS that belongs to another file system. For example, the file system was preserved when its CephFilesystem was deleted. Ceph does not give the MDS back.",
-    remedy: "Run the commands that `jackdaw status` prints, or create the CephFilesystem again.",
+      "A file system that has no CephFilesystem is using an MDS that belongs to another file system. For example, the first file system was preserved when its CephFilesystem was deleted. Ceph does not return the MDS to its own file system.",
+    remedy:
+      "Run the commands that `jackdaw status` prints, or create the missing CephFilesystem again.",
   },
   MDSsLaggy: {
     meaning:
@@ -23,7 +24,7 @@ export const daemonEntries = {
   },
   DaemonsShareNode: {
     meaning:
-      "All MDSs of a file system, or all RGWs of an object store, have run on one node for 10 minutes, although another node could take one of them. If that node fails, clients wait until new Pods run. This happens when the nodes start at different times. The operator does not move the Pods.",
+      "All MDSs of a file system, or all RGWs of an object store, have run on one node for 10 minutes, although another node could take one of them. If that node fails, clients wait until new Pods run. The Pods end up on one node when the nodes start at different times. The operator does not move the Pods.",
     remedy: "Delete the Pod that `jackdaw status` shows. Kubernetes then schedules a new Pod.",
   },
   RankNotActive: {
@@ -34,12 +35,13 @@ export const daemonEntries = {
   OSDsMissing: {
     meaning:
       "Ceph has fewer OSDs than the spec lists, or a pool has too few hosts. The command says why a node has no OSD. The cause can be the spec, a taint, the placement, a missing or used disk, or an error of `ceph-volume`. If the only finding is that `useAllDevices` selects a disk with an OSD of another cluster, this is a note.",
-    remedy: "Correct that cause, and restart Rook's operator.",
+    remedy: "Fix the cause that the command shows. If Rook is the operator, restart it afterwards.",
   },
   OSDsWithoutDeployment: {
     meaning:
       "Ceph has OSDs that ran earlier, but that have no Deployment now. This happens, for example, after a restore of etcd. When Ceph has marked these OSDs out, this is a warning.",
-    remedy: "Select their disks in `spec.storage` again. Purge an OSD only if its disk is gone.",
+    remedy:
+      "Select the disks of these OSDs in `spec.storage` again. Purge an OSD only if its disk is gone.",
   },
   OSDsUnknown: {
     meaning:
@@ -49,7 +51,7 @@ export const daemonEntries = {
   OSDsKeptDown: {
     meaning:
       "The Pods of some OSDs are running, but Ceph does not mark these OSDs up, because the flag `noup` is set.",
-    remedy: "Remove the flag when the maintenance is over.",
+    remedy: "Remove the flag `noup` when the maintenance is over.",
   },
   OSDsOut: {
     meaning: "OSDs are up, but Ceph keeps no data on them.",

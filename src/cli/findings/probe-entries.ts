@@ -17,7 +17,7 @@ export const probeEntries = {
   },
   PortBlocked: {
     meaning:
-      "A mon or an OSD is running, but one of its ports does not answer connections from a node or from the operator's network. If Ceph is not installed yet, a Pod of the probe listens on these ports instead of the daemons.",
+      "A mon or an OSD is running, but one of its ports does not answer connections from a node or from the operator's network. If Ceph is not installed yet, a Pod of the probe listens on Ceph's ports in place of the daemons.",
     remedy: "In the firewalls, allow TCP connections to the ports 3300, 6789, and 6800 to 7568.",
   },
   PortTaken: {
@@ -32,13 +32,13 @@ export const probeEntries = {
   },
   OpenFilesLimit: {
     meaning:
-      "The limit for open files in a node's containers is too high or too low. Above 16 million, a mon can hang. Below 4096, the limit is too low. If Rook is the operator, the command checks the soft limit. Jackdaw's daemons set their own soft limit, so only a low hard limit harms them.",
+      "The limit for open files in a node's containers is too high or too low. A limit above 16 million can make a mon hang. A limit below 4096 is too low. If Rook is the operator, the command checks the soft limit. Jackdaw's daemons set their own soft limit, so only a low hard limit harms them.",
     remedy: "Set `LimitNOFILE` of the container runtime to 1048576.",
   },
   MonDiskFull: {
     meaning:
       "The disk of `dataDirHostPath` has little free space. By default, a mon warns when 30% is left, and stops when 5% is left.",
-    remedy: "Free space there, or enlarge the disk.",
+    remedy: "Free space on the disk of `dataDirHostPath`, or enlarge that disk.",
   },
   MonDiskSlow: {
     meaning: "The disk of `dataDirHostPath` takes 20 ms or more to sync a write of 4 KiB.",

@@ -4,11 +4,12 @@ export const snapshotEntries = {
     meaning:
       "A VolumeGroupSnapshot contains RBD images without `exclusive-lock`, so an application might have written data between the snapshots of the individual images.",
     remedy:
-      "[Enable the feature](../volumes/snapshots.md#prepare-rbd-volumes), and take a new group snapshot.",
+      "[Enable `exclusive-lock`](../volumes/snapshots.md#prepare-rbd-volumes) in these images, and take a new group snapshot.",
   },
   SnapshotNotDeleted: {
     meaning: "A deleted VolumeSnapshot still exists after 15 minutes.",
-    remedy: "Read its events, and the log of the driver's container `csi-snapshotter`.",
+    remedy:
+      "Read the events of the VolumeSnapshot, and the log of the driver's container `csi-snapshotter`.",
   },
   SnapshotNotReady: {
     meaning: "A VolumeSnapshot is not ready after 3 minutes.",

@@ -16,13 +16,13 @@ export const classRules = {
     ...ofClass,
     meaning:
       "A StorageClass cannot provide usable volumes, because it is missing a parameter for one of these: the cluster, the pool, the file system or a Secret.",
-    remedy: "Delete the class, and create it again with these parameters.",
+    remedy: "Delete the StorageClass, and create it again with the missing parameters.",
     find: lackingParameters,
   },
   ClassNamesWrongSecret: {
     ...ofClass,
     meaning:
-      "A StorageClass refers to the wrong Secret. Either it specifies the wrong namespace for one of the operator's Secrets, or it uses the Secret of the other driver.",
+      "A StorageClass refers to the wrong Secret. Either it specifies the wrong namespace for one of the operator's Secrets, or it confuses the Secrets of the RBD driver and the CephFS driver.",
     remedy: "Delete the class, and create it again with the right Secrets.",
     find: wrongSecrets,
   },

@@ -19,7 +19,7 @@ export const clusterRules = {
     needs: "object",
     meaning:
       "The number of mons is even. Such a cluster tolerates no more failures than a cluster with one mon fewer.",
-    remedy: "Use an odd number.",
+    remedy: "Set `mon.count` to an odd number.",
     find: evenMons,
   },
   OptionOverridden: {
@@ -27,7 +27,8 @@ export const clusterRules = {
     level: "remark",
     needs: "object",
     meaning: "mClock, the scheduler of the OSDs, ignores an option in `cephConfig`.",
-    remedy: "Also set `osd_mclock_override_recovery_settings`, or remove the option.",
+    remedy:
+      "Also set `osd_mclock_override_recovery_settings` to `true`, or remove the ignored option.",
     find: mclockOptions,
   },
   ReadBalancer: {
@@ -37,8 +38,8 @@ export const clusterRules = {
     meaning:
       "The balancer's modes `read` and `upmap-read` need the feature `pg-upmap-primary`, which the Ceph client in the Linux kernel does not support. If even one pool uses this feature, **the volumes of all pools** can hang. A new RBD mount then times out, and `dmesg` shows `missing required protocol features`.",
     remedy: [
-      "Use the mode `upmap`. If the cluster has no kernel clients, for example because it serves only S3, you can accept the hazard instead.",
-      "Ceph allows this feature only if its option `require_min_compat_client` is at least `reef`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise it.** Jackdaw never raises the option, but Rook raises it for these two modes. A cluster that you have moved from Rook may therefore [already use the feature](#primariesmoved).",
+      "Set the balancer's mode to `upmap`. If the cluster has no kernel clients, for example because it serves only S3, you can accept the hazard instead.",
+      "Ceph allows `pg-upmap-primary` only if its option `require_min_compat_client` is at least `reef`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise the option.** Jackdaw never raises the option, but Rook raises it for the modes `read` and `upmap-read`. A cluster that you have moved from Rook may therefore [already use the feature](#primariesmoved).",
     ].join("\n\n"),
     find: readBalancer,
   },

@@ -32,7 +32,7 @@ export const deviceRules = {
     level: "remark",
     needs: "object",
     meaning: "`storage` selects devices, but no node.",
-    remedy: "Set `useAllNodes`, or list `nodes`.",
+    remedy: "Set `storage.useAllNodes` to `true`, or list the nodes in `storage.nodes`.",
     find: devicesWithoutNodes,
   },
   DeviceNeverMatches: {
@@ -42,7 +42,7 @@ export const deviceRules = {
     meaning:
       "A device selection can never match. One of these is the cause: `deviceFilter` contains a path, a filter contains typographic quotes, or the `name` of a device is a pattern.",
     remedy:
-      "For a path, use `devicePathFilter`. Replace typographic quotes with plain quotes. For a pattern, use one of the two filters.",
+      "To select disks by their path, use `devicePathFilter` instead of `deviceFilter`. Replace typographic quotes with plain quotes. To select disks by a pattern, use one of these two filters instead of `name`.",
     find: unmatchableDevices,
   },
   OsdSettingIgnored: {

@@ -16,7 +16,7 @@ export const minSizeRules = {
     meaning:
       "The `min_size` of a pool is below Ceph's default, so the pool accepts writes when it has no redundancy left. If one more disk then fails, those writes are permanently lost.",
     remedy:
-      "Increase `min_size`; for a pool with three replicas, the correct value is 2. If you have set `min_size` in the pool's `parameters`, change it there. If you have reduced it directly in Ceph during an outage, set it back as soon as the pool's OSDs are running again. A pool with only two replicas has the same risk by default, and the operator does not warn about it.",
+      "Increase `min_size`; for a pool with three replicas, the correct value is 2. If you have set `min_size` in the pool's `parameters`, change it there. If you have reduced `min_size` directly in Ceph during an outage, set it back as soon as the pool's OSDs are running again. A pool with only two replicas also accepts writes without redundancy by default, and the operator does not warn about it.",
     find: (object, facts) => (object.kind === "CephCluster" ? lowInCeph(facts) : lowInSpec(object)),
   },
   OneCodingChunk: {

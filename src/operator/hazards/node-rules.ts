@@ -29,7 +29,7 @@ export const nodeRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "Three or more nodes have OSDs, but the loss of a single node can stop a pool or the mons' quorum. This is common in a cluster that started with one node. In such a cluster, Ceph might also still have options that were set for one replica. If a pool spreads over three or more racks or zones, the operator also checks the loss of a rack or zone. It does not report a pool whose spec explicitly requests one replica.",
+      "Three or more nodes have OSDs, but the loss of a single node can stop a pool or the mons' quorum. This is common in a cluster that started with one node. Such a cluster might also still have Ceph options that were meant for pools with one replica. If a pool spreads over three or more racks or zones, the operator also checks the loss of a rack or zone. The operator does not report a pool whose spec explicitly requests one replica.",
     remedy: [
       "Make the edit that the message describes. The operator changes a pool only if a Kubernetes object describes that pool, so Ceph's own pool `.mgr` needs a CephBlockPool, as in [Grow from one node to three](../operate/nodes.md#grow-from-one-node-to-three). If your other pools spread over racks, give that CephBlockPool `failureDomain: rack` too.",
       "**Do not increase a pool's `size` from 1 to 3 with a single Ceph command.** The pool would be unavailable until Ceph has copied its data. The operator, and the commands in the message, increase the size to 2 first.",

@@ -19,7 +19,7 @@ export const permissionRules = {
     needs: "field",
     meaning:
       "`cleanupPolicy.confirmation` is set, so any deletion of the CephCluster destroys all data. This includes an accidental deletion, for example when a GitOps tool prunes the CephCluster.",
-    remedy: "Set this field only when you want to remove the cluster.",
+    remedy: "Set `cleanupPolicy.confirmation` only when you want to remove the cluster.",
     find: confirmedCleanup,
   },
   DeletionIsForced: {

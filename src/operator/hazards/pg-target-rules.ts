@@ -13,7 +13,7 @@ export const pgTargetRules = {
     level: "warning",
     needs: "object",
     meaning:
-      "From Ceph 21 on, the autoscaler gives each OSD twice as many PGs. Ceph advises against the higher number of PGs if an OSD has less than 4 GiB of memory, or if a device has more than two OSDs.",
+      "From Ceph 21 on, the PG autoscaler gives each OSD twice as many PGs. Ceph advises against the higher number of PGs if an OSD has less than 4 GiB of memory, or if a device has more than two OSDs.",
     remedy:
       'Set `cephConfig.global.mon_target_pg_per_osd` to "100" before the upgrade, or give the OSDs more memory.',
     find: smallOsds,

@@ -32,9 +32,9 @@ export const poolRules = {
     ...withPools,
     needs: "field",
     meaning:
-      "If `crushOSDsPerFailureDomain` is greater than 1, the pool needs a CRUSH rule of the type MSR. The Ceph client in the Linux kernel does not support such rules. If even one pool has such a rule, **the volumes of all pools** can hang. New mounts time out, and a mounted volume hangs as soon as it has to reconnect to an OSD. The volume works again after you delete that pool.",
+      "If `crushOSDsPerFailureDomain` is greater than 1, the pool needs a CRUSH rule of the type MSR. The Ceph client in the Linux kernel does not support such rules. If even one pool has such a rule, **the volumes of all pools** can hang. New mounts time out, and a mounted volume hangs as soon as it has to reconnect to an OSD. The volume works again after you delete the pool with the MSR rule.",
     remedy:
-      "Remove the field, or accept the hazard if the cluster has no kernel clients. Ceph allows MSR rules only if its option `require_min_compat_client` is at least `squid`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise it.**",
+      "Remove `crushOSDsPerFailureDomain`, or accept the hazard if the cluster has no kernel clients. Ceph allows MSR rules only if its option `require_min_compat_client` is at least `squid`, and its error message suggests that you raise the option. **If any node mounts volumes with the kernel client, do not raise the option.**",
     find: multiStepRules,
   },
   PoolSpansHardDisks: {

@@ -19,9 +19,9 @@ export const spaceRules = {
     level: "warning",
     needs: "cluster",
     meaning:
-      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all replicas. In a cluster with three hosts, only the other OSDs of the same host can take that data.",
+      "If one disk fails, the OSDs that must take its data become too full, and Ceph cannot restore all replicas. In a cluster with three hosts, only the other OSDs on the host of the failed disk can take its data.",
     remedy:
-      "See the figures with [`jackdaw capacity`](../disks/capacity.md). Add a disk next to the OSD that would become too full, or [get space back](../disks/free-space.md).",
+      "See the figures with [`jackdaw capacity`](../disks/capacity.md). Add a disk to the host of the OSD that would become too full, or [get space back](../disks/free-space.md).",
     find: (_cluster, { space }) => (space === undefined ? [] : lossThatFills(space)),
   },
   WeightBelowSize: {

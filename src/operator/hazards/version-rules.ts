@@ -26,7 +26,7 @@ export const versionRules = {
     needs: "field",
     meaning:
       "This version of Ceph has a known fault that endangers data or security, or stops daemons.",
-    remedy: "Use the version that the message names.",
+    remedy: "Use the Ceph version that the message recommends.",
     find: faultyVersion,
   },
   UploadsRefused: {
@@ -35,7 +35,7 @@ export const versionRules = {
     level: "remark",
     needs: "object",
     meaning: "The RGWs of this version of Ceph refuse the uploads of some S3 clients.",
-    remedy: "Use the version that the message names.",
+    remedy: "Use the Ceph version that the message recommends.",
     find: (_store, facts) => faultyRgws("refusedUploads", facts),
   },
   CopyLosesObject: {
@@ -45,7 +45,7 @@ export const versionRules = {
     needs: "object",
     meaning:
       "The RGWs of this version of Ceph can lose the data of an object if a client copies the object to its own name. Clients do this to change an object's metadata.",
-    remedy: "Use the version that the message names.",
+    remedy: "Use the Ceph version that the message recommends.",
     find: (_store, facts) => faultyRgws("copyOntoItself", facts),
   },
   RookModuleCrashes: {
@@ -55,7 +55,7 @@ export const versionRules = {
     needs: "field",
     meaning:
       "The mgr's module `rook` crashes again and again in this version of Ceph, or uses up the mgr's memory.",
-    remedy: "In `mgr.modules`, set `enabled: false` for that module.",
+    remedy: "In `mgr.modules`, set `enabled: false` for the module `rook`.",
     find: crashingModule,
   },
 } as const satisfies HazardRules;

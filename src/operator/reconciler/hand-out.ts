@@ -21,7 +21,7 @@ export const handOutReasons = {
   NameTaken: {
     meaning:
       "a Secret or ConfigMap with the name that the operator needs belongs to something else",
-    helps: "give one of the two another name",
+    helps: "choose another name for your object, or for the other Secret or ConfigMap",
   },
 } as const satisfies Meanings;
 

@@ -22,12 +22,13 @@ import type { Meanings } from "../reconciler/status/meanings.ts";
 export const storeReasons = {
   StoreMissing: {
     meaning: "the CephObjectStore does not exist",
-    helps: "create it, or correct its name",
+    helps: "create the CephObjectStore, or correct the store's name where you refer to it",
   },
   StoreNotReady: {
     meaning:
-      "the operator has no keys for the CephObjectStore yet, or a deletion waits for one of its RGWs",
-    helps: "see `kubectl describe cephobjectstore`; the operator then continues by itself",
+      "the operator has no keys for the CephObjectStore yet, or the deletion of the object is waiting for one of the store's RGWs",
+    helps:
+      "run `kubectl describe cephobjectstore` to see what the store is waiting for. The operator then continues by itself",
   },
 } as const satisfies Meanings;
 

@@ -5,12 +5,13 @@ export const pullReasons = {
   RealmKeysMissing: {
     meaning:
       "the Secret `<realm>-keys` is missing, or does not contain a usable `access-key` or `secret-key`",
-    helps: "for a pulled realm, copy the Secret from the namespace of the master zone",
+    helps:
+      "if the realm is pulled from another cluster, copy the Secret from the namespace of the master zone",
   },
   MasterUnreachable: {
     meaning:
       "the gateway of the realm's master zone does not answer, or refuses the request; the message says which",
-    helps: "check the URL in the message and the keys; the operator retries every 10 s",
+    helps: "check the URL in the message, and the realm's keys. The operator retries every 10 s",
   },
 } as const satisfies Meanings;
 
@@ -21,7 +22,7 @@ export const siteReasons = {
   SiteMissing: {
     meaning:
       "the realm, zonegroup or zone to which the object belongs does not exist yet, in Kubernetes or in Ceph",
-    helps: "create the object that the message names, or see its status",
+    helps: "if the object that the message names is missing, create it. Otherwise, read its status",
   },
 } as const satisfies Meanings;
 

@@ -7,12 +7,12 @@ export const zonePoolReasons = {
     meaning:
       "the spec relies on pools that do not exist, or are not available yet; the message names them",
     helps:
-      "create them as CephBlockPools with `application: rgw`, or set both `metadataPool` and `dataPool`",
+      "create the missing pools as CephBlockPools with `application: rgw`, or set both `metadataPool` and `dataPool`",
   },
   PoolUnsuitable: {
     meaning:
       "a shared pool for metadata or indexes is erasure coded; RGW stores this data as omaps (key-value data), which only replicated pools support",
-    helps: "name a replicated pool",
+    helps: "specify a replicated pool for the metadata and the indexes",
   },
   ...poolReasons,
 } as const satisfies Meanings;

@@ -36,7 +36,7 @@ export const namespaceSpec = z
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe(
-        "ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to an ID derived from its names.",
+        "ID by which StorageClasses refer to the RADOS namespace, in their parameter `clusterID`. Defaults to a hash of the Kubernetes namespace, the name of the pool, and the name of the RADOS namespace.",
       )
       .optional()
       .meta(acts("fixed")),

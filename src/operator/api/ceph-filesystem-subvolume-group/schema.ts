@@ -53,7 +53,7 @@ export const groupSpec = z
       .meta(acts("fixed")),
     clusterID: fixed("clusterID", { minLength: 1, maxLength: 36, pattern: "^[a-zA-Z0-9_-]+$" })
       .describe(
-        "ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to an ID derived from its names.",
+        "ID by which StorageClasses refer to the group, in their parameter `clusterID`. Defaults to a hash of the Kubernetes namespace, the name of the file system, and the name of the group.",
       )
       .optional()
       .meta(acts("fixed")),

@@ -65,7 +65,7 @@ export const gateway = z
         }),
       )
       .describe(
-        "RGWs that run elsewhere. The operator then creates neither pools nor Pods, and uses the first endpoint.",
+        "RGWs that run elsewhere. If you set this field, the operator creates neither pools nor Pods, and uses the first endpoint.",
       )
       .nullable()
       .optional(),

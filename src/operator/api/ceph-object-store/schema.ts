@@ -174,7 +174,7 @@ export const objectStoreSpec = z
     zone: z
       .object({ name: z.string().describe("Name of a CephObjectZone in this namespace.") })
       .describe(
-        "The multisite zone that the RGWs serve. The pools then belong to the CephObjectZone.",
+        "The multisite zone that the RGWs serve. If you set this field, the pools belong to the CephObjectZone.",
       )
       .nullable()
       .optional()

@@ -26,7 +26,7 @@ export const claimSpec = z
       acts("fixed"),
     ),
     additionalConfig: anyMap<unknown>(
-      "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the same applies to `bucketPlacement` and `bucketStorageClass`. Versioning and object lock are kept if their keys are removed.",
+      "Settings of the claim: `maxObjects` and `maxSize`. If the operator allows them, you can also set `bucketMaxObjects`, `bucketMaxSize`, `bucketPolicy`, `bucketLifecycle`, `bucketOwner`, `bucketVersioning`, and `bucketObjectLock`. For a new bucket, the operator can also allow `bucketPlacement` and `bucketStorageClass`. If you remove `bucketVersioning` or `bucketObjectLock`, the bucket keeps that setting.",
     ).meta(acts("reset")),
     objectBucketName: text("ObjectBucket to which the claim is bound. The operator sets it.").meta(
       acts("fixed"),

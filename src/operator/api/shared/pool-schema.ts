@@ -9,14 +9,16 @@ const replicated = z
     size: z
       .int()
       .meta({ minimum: 0 })
-      .describe("Number of replicas of each object. With 1, the loss of one device loses data.")
+      .describe(
+        "Number of replicas of each object. With a size of 1, you lose data if a single device fails.",
+      )
       .meta(acts("fixed")),
     requireSafeReplicaSize: flag("Reject a size of 1.").meta(acts("reset")),
     targetSizeRatio: z
       .number()
       .min(0)
       .describe(
-        "Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the number of PGs from it.",
+        "Fraction of the cluster's capacity that the pool is expected to use. Ceph derives the pool's number of PGs from this fraction.",
       )
       .optional()
       .meta(acts("reported")),

@@ -45,7 +45,7 @@ export const sharedPools = z
       .optional()
       .meta(acts("fixed")),
     preserveRadosNamespaceDataOnDelete: flag(
-      "Keep the data in the shared pools after the deletion.",
+      "Keep the data in the shared pools when this store or zone is deleted.",
     ).meta(acts("reset")),
     poolPlacements: z
       .array(poolPlacement)

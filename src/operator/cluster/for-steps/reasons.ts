@@ -11,7 +11,8 @@ export const clusterReasons = {
   ClusterConnecting: {
     meaning:
       "the objects of an [external cluster](../sites/external.md) are not imported yet, or its mons do not answer",
-    helps: "import them, or restore the network path to the mons that the message names",
+    helps:
+      "if the objects are missing, import them. Otherwise, restore the network path to the mons that the message names",
   },
   ImportInvalid: {
     meaning:
@@ -36,12 +37,13 @@ export const clusterReasons = {
     severity: "fault",
     meaning: "the Secret `rook-ceph-mon` is missing or damaged, but mons exist",
     helps:
-      "restore the Secret from a backup, or run [`jackdaw recover`](../recover/cluster.md): the operator cannot re-create fsid and keys",
+      "restore the Secret from a backup, or run [`jackdaw recover`](../recover/cluster.md). The operator cannot re-create the cluster's fsid and keys",
   },
   DetectingVersion: {
     meaning:
       "a Job is detecting which Ceph version the image contains. Before an update, a Job also runs the image on each node that has daemons",
-    helps: "if the message names a problem of the Pod (image pull, scheduling), fix it",
+    helps:
+      "if the message says that the Job's Pod has a problem, such as a failed image pull or failed scheduling, fix that problem",
   },
   UnsupportedVersion: {
     severity: "fault",
@@ -56,13 +58,13 @@ export const clusterReasons = {
     meaning:
       "the Ceph version in the image is older than the version that some daemons run. The operator changes nothing, and each daemon keeps its version",
     helps:
-      "set the newer image again, also if Helm or Flux has rolled it back during an update; within one release, `allowUnsupported` tries the downgrade anyway",
+      "set the newer image again, even if it was Helm or Flux that rolled the image back during an update. To try a downgrade within one major version anyway, set `allowUnsupported: true`",
   },
   UpgradeRefused: {
     meaning:
       "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail. (5) The new major version comes only from the Helm chart's default image",
     helps:
-      "fix what the message names, update in two steps, or set the chart's value `cephImage.tag`",
+      "fix the problem that the message describes. If the update would skip too many versions, update in two steps. If the version comes from the chart's default image, set the chart's value `cephImage.tag`",
   },
   NotEnoughNodes: {
     severity: "fault",
@@ -70,60 +72,62 @@ export const clusterReasons = {
     meaning:
       "too few nodes can run a mon. Either there are fewer suitable nodes than `mon.count`, or no node is available for a mon that has to move. A mon has to move if the spec no longer allows it on its node, or if it has the annotation `mon.rook.io/replace`. The message says why each of the other nodes is unsuitable",
     helps:
-      "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode`, or change the field that the message names",
+      "add nodes, lower `mon.count`, set `mon.allowMultiplePerNode: true`, or change the field that the message names",
   },
   NodeDrained: {
     meaning:
       "a node is cordoned, so the daemons that can run only on that node are down. This reason also appears if Ceph refuses to remove the flag `noout` after a drain",
     helps:
-      "finish the maintenance and `kubectl uncordon` the node; the message says which daemons are down, since when, and until when Ceph leaves their data in place ([troubleshooting](../troubleshoot/stuck.md))",
+      "finish the maintenance, and `kubectl uncordon` the node. The message says which daemons are down, and since when. It also says until when Ceph leaves their data in place ([troubleshooting](../troubleshoot/stuck.md))",
   },
   StartingMons: {
     meaning: "not every mon is in quorum, or a new mon is joining",
     helps:
-      "the message names the mon, its node and its problem, and when the operator replaces it unless it comes back",
+      "the message names the mon, its node and its problem. It also says when the operator will replace the mon if the mon does not come back",
   },
   UpdatingMons: {
     meaning: "the operator updates the mons one by one, to a new image or a new Pod template",
     helps:
-      "the message says what the next mon waits for; fix the problem that it names, if there is one",
+      "the message says what the update of the next mon is waiting for. If the message describes a problem, fix it",
   },
   ReplacingMon: {
     meaning:
       "a new mon is joining to replace [another mon](../develop/safety.md#mons). One of these is the cause: the old mon is lost, it has the annotation `mon.rook.io/replace`, or its network or node no longer matches the spec",
-    helps: "nothing, unless the message names a problem of the new mon",
+    helps: "you do not need to do anything, unless the message describes a problem of the new mon",
   },
   RemovingMon: {
     meaning: "there is one mon too many, and the operator removes it",
     helps:
-      "nothing; if the removal waits, the message names the mon that has to join the quorum first",
+      "you do not need to do anything. If the removal is waiting, the message names the mon that has to join the quorum first",
   },
   MonFailoverBlocked: {
     severity: "fault",
     meaning:
       "a mon is lost, and the operator cannot replace it. Either no node can run a new mon, or the mons have no majority",
     helps:
-      "the message names the reason for each node; without a majority, bring mons back or restore the quorum ([troubleshooting](../troubleshoot/daemons.md))",
+      "the message says why each node cannot run a new mon. If the mons have no majority, bring mons back or restore the quorum ([troubleshooting](../troubleshoot/daemons.md))",
   },
   NetworkChangeBlocked: {
     severity: "fault",
     isInSpec: true,
     meaning:
       "`spec.network` was changed, but the operator cannot replace the mons because no node can take a new one; the mons and the cluster keep running",
-    helps: "follow the message, which names the reason for each node; or revert `spec.network`",
+    helps:
+      "follow the message, which says why each node cannot run a new mon. Alternatively, revert `spec.network`",
   },
   CephUnreachable: {
     meaning:
       "there are two cases. In the first, a Secret with a key is missing, and the operator cannot restore the key from Ceph because the mons do not answer. In the second, the mons refuse the admin key",
-    helps: "bring the mons back; if they refuse the key, run `jackdaw recover`",
+    helps:
+      "if the mons do not answer, bring them back. If they refuse the admin key, run `jackdaw recover`",
   },
   ConfiguringCeph: {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "Ceph's configuration is not complete. One of these is the cause: Ceph refuses a value in `cephConfig`, a Secret in `cephConfigFromSecret` is missing, or the mons cannot create keys for the CSI drivers yet. If the affected option is in the section `global` or `osd`, the operator creates no OSD until you fix it",
+      "Ceph's configuration is not complete. One of these is the cause: Ceph refuses a value in `cephConfig`, a Secret in `cephConfigFromSecret` is missing, or the mons cannot create keys for the CSI drivers yet. If the affected option is in the section `global` or `osd`, the operator creates no OSD until you fix that option",
     helps:
-      "correct the value or create the Secret that the message names; for the keys, wait some seconds",
+      "correct the value, or create the Secret, that the message names. If only the keys of the CSI drivers are missing, wait a few seconds",
   },
   StartingMgrs: {
     meaning:
@@ -133,16 +137,16 @@ export const clusterReasons = {
   UpdatingMgrs: {
     meaning: "the operator updates the mgrs one by one, the active mgr last",
     helps:
-      "the message says what the next mgr waits for; fix the problem that it names, if there is one",
+      "the message says what the update of the next mgr is waiting for. If the message describes a problem, fix it",
   },
   RotatingKeys: {
     meaning:
       "the operator is rotating keys, as `security.cephx` requests. The daemons restart in the same order as during an update",
-    helps: "wait; the message says which keys are left",
+    helps: "wait. The message says which keys are not rotated yet",
   },
   PreparingOSDs: {
     meaning: "a Job inspects a node's devices or a PVC",
-    helps: "if it failed, the message says why; the operator retries after 30 s",
+    helps: "if the Job has failed, the message says why. The operator retries after 30 s",
   },
   StorageNotSupported: {
     severity: "fault",
@@ -156,30 +160,31 @@ export const clusterReasons = {
     severity: "fault",
     meaning: "a device or node that the spec names cannot be used",
     helps:
-      "the message names the reason for each; the operator inspects a device again after 10 minutes, or immediately if you delete its Job `rook-ceph-osd-prepare-<node>`",
+      "the message gives the reason for each device or node. The operator inspects a device again after 10 minutes. To inspect it immediately, delete the Job `rook-ceph-osd-prepare-<node>`",
   },
   NoUsableDevices: {
     severity: "fault",
     meaning:
       "the spec selects devices, but the operator cannot use any. Either the spec selects no node, or no selected device is empty",
     helps:
-      "attach an empty disk of at least 5 GiB; the message names the reason for each node or device, or the missing field",
+      "attach an empty disk of at least 5 GiB. The message says why each node or device is not used, or which field is missing",
   },
   RemovingOSDs: {
     meaning:
       "the operator replaces, removes or migrates an OSD on request; the message says how many PGs are left to move",
-    helps: "wait; to cancel, remove the annotation or the confirmation before the OSD is destroyed",
+    helps:
+      "wait. To cancel, remove the annotation or the confirmation with which you requested the operation, before the OSD is destroyed",
   },
   StartingOSDs: {
     meaning:
-      "an OSD is not both `up` and `in`, and the operator waits for it. One of these is the cause: the OSD is new, Ceph has not marked it `out` yet, or a replica is missing",
+      "an OSD is not both `up` and `in`, and the operator is waiting for that OSD. One of these is the cause: the OSD is new, Ceph has not marked it `out` yet, or a replica is missing",
     helps: "the message names the OSD, its node and its problem",
   },
   UpdatingOSDs: {
     meaning:
       "the operator is updating the OSDs in batches. All OSDs of a batch are in the same failure domain",
     helps:
-      "the message says what the next OSD waits for; fix the problem that it names, if there is one",
+      "the message says what the update of the next OSD is waiting for. If the message describes a problem, fix it",
   },
   StartingCrashCollectors: {
     meaning:
@@ -198,21 +203,22 @@ export const clusterReasons = {
   Deleting: {
     meaning:
       "the operator deletes the cluster's daemons and, if `cleanupPolicy.confirmation` is set, its data",
-    helps: "the message names what it waits for",
+    helps: "the message says what the deletion is waiting for",
   },
   NamespaceTaken: {
     meaning:
-      "the namespace already contains another CephCluster; the operator creates nothing for this one",
-    helps: "create it in another namespace",
+      "the namespace already contains another CephCluster; the operator creates nothing for the CephCluster that has this condition",
+    helps: "create the second CephCluster in another namespace",
   },
   DataDirTaken: {
     meaning:
-      "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for this one",
+      "another CephCluster uses the same or an overlapping `dataDirHostPath`; the operator creates nothing for the CephCluster that has this condition",
     helps: "if this CephCluster is new, delete it, and create it again with another directory",
   },
   FormerClusterGoing: {
     meaning: "Kubernetes is still deleting the objects of an earlier CephCluster in this namespace",
-    helps: "wait; if this persists, remove the finalizer from the object that the message names",
+    helps:
+      "wait. If the deletion does not finish, remove the finalizer from the object that the message names",
   },
   ClientsPaused: healthReasons.ClientsPaused,
   PlacementGroupsInactive: healthReasons.PlacementGroupsInactive,
@@ -233,18 +239,18 @@ export const deletionReasons = {
   ObjectHasDependents: {
     meaning:
       "`DeletionIsBlocked=True`: other `ceph.rook.io` objects in the namespace depend on the CephCluster; the message lists and counts them",
-    helps: `${cancelDeletion}; delete them only if nobody needs their data; the cluster serves them meanwhile`,
+    helps: `${cancelDeletion}. Delete the listed objects only if nobody needs their data. Until then, the cluster keeps serving them`,
   },
   VolumesExist: {
     meaning:
       "`DeletionIsBlocked=True`: PersistentVolumes store their data in the cluster; the message lists them",
-    helps: `${cancelDeletion}; only if nobody needs their data, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set \`cleanupPolicy.allowUninstallWithVolumes\``,
+    helps: `${cancelDeletion}. Continue only if nobody needs the data of these volumes. In that case, delete their Pods, their PersistentVolumeClaims and the Released volumes, or set \`cleanupPolicy.allowUninstallWithVolumes: true\``,
   },
   DependentsUnknown: {
     meaning:
-      "the operator cannot find out from the API server whether other objects depend on the cluster, so `DeletionIsBlocked` is `True`. If the operator also cannot find out whether the clean-up has started, the condition is `Unknown`, and the operator does nothing until the API server answers",
+      "the operator cannot find out from the API server whether other objects depend on the cluster, so `DeletionIsBlocked` is `True`. If the operator also cannot find out whether the clean-up has started, `DeletionIsBlocked` is `Unknown`. The operator then does nothing until the API server answers",
     helps:
-      "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+      "read the API server's error in the message. Often, the operator's permissions (`manifests/common.yaml`) are from an older version of the operator",
   },
   ObjectHasNoDependents: commonReasons.ObjectHasNoDependents,
 } as const satisfies Meanings;
@@ -256,14 +262,14 @@ export const clusterEvents = {
   ...commonEvents,
   DeviceRefused: {
     type: "Warning",
-    meaning: "the operator did not use a device; the message says which and why",
+    meaning: "the operator did not use a device; the message says which device, and why",
     helps: "–",
   },
   SelectionOverridden: {
     type: "Warning",
     meaning:
       "a field of `storage` selects no device, because another field takes precedence; the message names both",
-    helps: "remove the field that you do not mean",
+    helps: "remove whichever of the two fields you do not want",
   },
   MonAdded: {
     type: "Normal",
@@ -282,7 +288,7 @@ export const clusterEvents = {
     meaning:
       "the operator cannot read or update the EndpointSlices that Rook has left for the DNS name `rook-ceph-active-mons`",
     helps:
-      "see the API server's error in the message: often the permissions are older than the operator (manifests/common.yaml)",
+      "read the API server's error in the message. Often, the operator's permissions (`manifests/common.yaml`) are from an older version of the operator",
   },
   OSDDestroyed: {
     type: "Normal",
@@ -331,7 +337,8 @@ export const clusterEvents = {
   },
   CleanupSkipped: {
     type: "Warning",
-    meaning: "a node could not be cleaned because it no longer exists",
+    meaning:
+      "the operator could not remove the cluster's data from a node, because the node no longer exists",
     helps: "–",
   },
   CleanedUp: {

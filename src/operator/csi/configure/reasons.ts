@@ -5,7 +5,8 @@ export const profileReasons = {
   ClusterIdTaken: {
     meaning:
       "the `clusterID` is in use. Either another object has the same `clusterID`, or the ClientProfile with that name is still being deleted. If two objects shared a `clusterID`, the CSI drivers would create volumes in the wrong place",
-    helps: "delete the object that the message names, or create this one with another `clusterID`",
+    helps:
+      "delete the other object, which the message names, or create your object again with another `clusterID`",
   },
 } as const satisfies Meanings;
 

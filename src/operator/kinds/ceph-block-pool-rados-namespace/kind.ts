@@ -14,8 +14,8 @@ export const radosNamespaceKind = defineChildKind<CephBlockPoolRadosNamespace, N
   kind: CephBlockPoolRadosNamespace,
   about:
     "This object creates a RADOS namespace in the pool `blockPoolName`, to separate the RBD images of several tenants. It also creates a ClientProfile for CSI volumes in that RADOS namespace. If the RADOS namespace already exists, the operator adopts it. Several objects can share one RADOS namespace. " +
-    "When you delete the last of these objects, the operator removes the RADOS namespace. The deletion is blocked while the RADOS namespace contains images (including images in the trash), or while PersistentVolumes use its `clusterID`. If you set the annotation " +
-    '`rook.io/force-deletion: "true"`, the operator deletes the images too, with their snapshots. The default namespace of a pool is always kept.',
+    "When you delete the last object that refers to it, the operator removes the RADOS namespace. The deletion is blocked while the RADOS namespace contains images (including images in the trash), or while PersistentVolumes use its `clusterID`. If you set the annotation " +
+    '`rook.io/force-deletion: "true"`, the operator deletes the images too, with their snapshots. The default RADOS namespace of a pool is always kept.',
   crd: async () =>
     (await import("../../api/ceph-block-pool-rados-namespace/schema.ts")).namespaceCrd,
   reasons: namespaceReasons,

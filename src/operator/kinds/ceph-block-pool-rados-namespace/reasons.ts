@@ -10,29 +10,30 @@ export const namespaceReasons = {
   PoolMissing: {
     meaning: "the pool `blockPoolName` does not exist in Ceph",
     helps:
-      "create a CephBlockPool with that name; the operator creates the RADOS namespace as soon as the pool exists",
+      "create a CephBlockPool with the name in `blockPoolName`. The operator creates the RADOS namespace as soon as the pool exists",
   },
   PoolNotServed: {
     meaning:
       "no OSD serves the pool, so the operator cannot inspect or change its RADOS namespaces",
     helps:
-      "see `kubectl describe cephblockpool` for what the pool waits for; the operator then continues by itself",
+      "run `kubectl describe cephblockpool` to see what the pool is waiting for. The operator continues by itself when the pool is available",
   },
   PoolUnsuitable: {
     meaning:
       "the pool cannot contain RADOS namespaces for images: it is erasure coded, or belongs to another service",
     helps:
-      "create an object with the `blockPoolName` of a replicated pool; a StorageClass can still store data in an erasure coded `dataPool`",
+      "create the object again, with a replicated pool in `blockPoolName`. A StorageClass can still store data in an erasure coded `dataPool`",
   },
   RadosNamespaceRefused: {
     meaning: "Ceph rejects the name of the RADOS namespace",
-    helps: "create an object with another name; the message contains Ceph's error",
+    helps: "create the object again with another name. The message contains Ceph's error",
   },
   ConfiguringMirroring: mirroringReasons.ConfiguringMirroring,
   MirroringRefused: mirroringReasons.MirroringRefused,
   RadosNamespaceNotEmpty: {
     meaning: "the RADOS namespace is not empty; the message lists its contents",
-    helps: "delete the contents, or see `rook.io/force-deletion`",
+    helps:
+      'delete the contents. Alternatively, set the annotation `rook.io/force-deletion: "true"`, which makes the operator destroy them',
   },
   RadosNamespaceEmpty: { meaning: "the RADOS namespace contains no images", helps: "–" },
   ...healthReasons,

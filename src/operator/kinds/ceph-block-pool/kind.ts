@@ -17,7 +17,7 @@ export const blockPoolKind = defineChildKind<CephBlockPool, BlockPoolReason>({
   kind: CephBlockPool,
   about:
     "A CephBlockPool creates a replicated or erasure coded Ceph pool with its own CRUSH rule or erasure code profile. The operator also manages the pool's settings, quotas, application and mirroring. " +
-    "If you delete the CephBlockPool, the operator removes the pool as soon as it is empty and unused. The pool is empty if it has no images (including images in the trash), no RADOS namespaces and no other objects. It is unused if no object store, zone, CephNFS or NVMe-oF gateway uses it. If you set the annotation " +
+    "If you delete the CephBlockPool, the operator removes the pool as soon as the pool is empty and unused. The pool is empty if it has no images (including images in the trash), no RADOS namespaces and no other objects. It is unused if no object store, zone, CephNFS or NVMe-oF gateway uses it. If you set the annotation " +
     '`rook.io/force-deletion: "true"`, the operator removes the pool with its contents. It never removes the pool `.mgr`.',
   crd: async () => (await import("../../api/ceph-block-pool/schema.ts")).blockPoolCrd,
   reasons: blockPoolReasons,

@@ -11,15 +11,18 @@ export const blockPoolReasons = {
   ...handOutReasons,
   PoolNameTaken: {
     meaning: "an older CephBlockPool already manages the same pool",
-    helps: "delete one of the two; the pool is kept as long as the other exists",
+    helps:
+      "delete one of the two CephBlockPools. The pool is kept as long as the other CephBlockPool exists",
   },
   ConfiguringStats: {
-    meaning: "the spec asks for per-image metrics, but no mgr is active to accept that setting",
+    meaning:
+      "the spec asks for per-image metrics, but the operator cannot enable them, because no mgr is active",
     helps: "–",
   },
   PoolNotEmpty: {
     meaning: "the pool is not empty; the message lists its contents",
-    helps: "delete the contents, or see `rook.io/force-deletion`",
+    helps:
+      'delete the contents. Alternatively, set the annotation `rook.io/force-deletion: "true"`, which makes the operator destroy them',
   },
   PoolEmpty: { meaning: "the pool contains no user data", helps: "–" },
 } as const satisfies Meanings;

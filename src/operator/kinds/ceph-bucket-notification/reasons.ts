@@ -7,7 +7,7 @@ export const notificationReasons = {
   ...storeReasons,
   TopicMissing: {
     meaning: "the CephBucketTopic does not exist in the namespace, or has no topic in its store",
-    helps: "create it, or see its status",
+    helps: "if the CephBucketTopic is missing, create it. Otherwise, read its status",
   },
   ClaimNotBound: {
     meaning: "a bucket claim with the notification's label has no bucket yet",
@@ -16,7 +16,8 @@ export const notificationReasons = {
   NotificationRefused: {
     meaning:
       "the operator cannot add the notification to the bucket of a labelled bucket claim. One of these is the cause: the claim and the topic are in different stores, the claim's user is not allowed to change the bucket, or RGW does not know one of the event types",
-    helps: "follow the message; the other claims get the notification",
+    helps:
+      "follow the message. The operator still adds the notification to the buckets of the other claims",
   },
 } as const satisfies Meanings;
 

@@ -13,7 +13,7 @@ import { removeBucketTopic, topicDependents } from "./remove.ts";
 export const topicKind = defineChildKind<CephBucketTopic, TopicReason>({
   kind: CephBucketTopic,
   about:
-    "This object creates a topic with the object's name, in the object store that the spec specifies. The object can be in any namespace. Its deletion is blocked while CephBucketNotifications refer to it. After that, the operator removes the topic, including the notifications that are still in its queue.",
+    "This object creates a topic with the object's name, in the object store that the spec specifies. The object can be in any namespace. Its deletion is blocked while CephBucketNotifications refer to it. When none refers to it any more, the operator removes the topic from the store, including the notifications that are still in its queue.",
   crd: async () => (await import("../../api/ceph-bucket-topic/schema.ts")).topicCrd,
   reasons: topicReasons,
   isDependent: true,

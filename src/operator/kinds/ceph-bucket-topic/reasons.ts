@@ -13,7 +13,7 @@ export const topicReasons = {
   SecretMissing: {
     meaning:
       "the operator cannot use the Secret with the user or password for Kafka. One of these is the cause: the Secret does not exist, it does not contain the key, or it has the type `kubernetes.io/rook`",
-    helps: "create it in the topic's namespace, with the type `Opaque`",
+    helps: "create the Secret in the topic's namespace, with the type `Opaque`",
   },
   TopicRefused: {
     meaning: "RGW refuses the topic, usually because a password would be sent to RGW without TLS",

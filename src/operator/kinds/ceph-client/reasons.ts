@@ -5,14 +5,15 @@ import type { Meanings } from "../../reconciler/status/meanings.ts";
 export const clientReasons = {
   UserTaken: {
     meaning: "an older CephClient already manages the same user",
-    helps: "delete one of the two; the user is kept as long as the other exists",
+    helps:
+      "delete one of the two CephClients. The user is kept as long as the other CephClient exists",
   },
   KeyTypeRefused: {
     severity: "fault",
     isInSpec: true,
     meaning: "Ceph does not support or does not accept keys of the type in the spec",
     helps:
-      "set `security.cephx.keyType` to another type, or let Ceph accept this one as the message says",
+      "set `security.cephx.keyType` to another type, or follow the message to make Ceph accept the current type",
   },
   SecretTaken: {
     severity: "fault",

@@ -5,12 +5,12 @@ import type { Meanings } from "../../reconciler/status/meanings.ts";
 export const cosiDriverReasons = {
   DriverStarting: {
     meaning: "the driver's Pod does not run yet; the message says why",
-    helps: "if its service account is missing, apply `manifests/cosi.yaml`",
+    helps: "if the driver's service account is missing, apply `manifests/cosi.yaml`",
   },
   DriverTaken: {
     meaning:
       "an older CephCOSIDriver already runs the driver, and COSI allows only one driver with the same name",
-    helps: "delete one of the two",
+    helps: "delete one of the two CephCOSIDrivers",
   },
 } as const satisfies Meanings;
 

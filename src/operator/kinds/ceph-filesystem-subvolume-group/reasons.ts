@@ -9,13 +9,13 @@ export const groupReasons = {
   FilesystemMissing: {
     meaning: "the file system `filesystemName` does not exist in Ceph",
     helps:
-      "create a CephFilesystem with that name; the operator creates the group as soon as an MDS serves it",
+      "create a CephFilesystem with the name in `filesystemName`. The operator creates the group as soon as an MDS serves the file system",
   },
   FilesystemNotServed: {
     meaning:
-      "the operator cannot inspect or create groups. Either no MDS serves the file system, or the mgr module `volumes` does not respond",
+      "the operator cannot inspect or create subvolume groups. Either no MDS serves the file system, or the mgr module `volumes` does not respond",
     helps:
-      "see `kubectl describe cephfilesystem` for what the file system waits for; the operator then continues by itself",
+      "run `kubectl describe cephfilesystem` to see what the file system is waiting for. The operator continues by itself when the file system is available",
   },
   MakingGroup: {
     meaning: "the operator is creating the group, or changing its MDS pinning",
@@ -24,7 +24,7 @@ export const groupReasons = {
   GroupTaken: {
     meaning:
       "an older CephFilesystemSubVolumeGroup already manages the same group. Two objects for one group would overwrite each other's settings again and again",
-    helps: "delete one of the two; the group is kept as long as the other exists",
+    helps: "delete one of the two objects. The group is kept as long as the other object exists",
   },
   GroupConflict: {
     meaning:

@@ -14,7 +14,7 @@ import { forgetServer } from "./shared-objects.ts";
 export const nfsKind = defineChildKind<CephNFS, NfsReason>({
   kind: CephNFS,
   about:
-    "A CephNFS runs NFS servers for the exports that you create with `ceph nfs export`. `server.active` sets the number of servers. Each server has a Deployment and a Service, named `rook-ceph-nfs-<name>-a` and so on. If you delete the CephNFS, the operator removes the servers and their keys. The pool `.nfs` and the exports are kept, and a CephNFS with the same name serves them again.",
+    "A CephNFS runs NFS servers for the exports that you create with `ceph nfs export`. `server.active` sets the number of servers. Each server has a Deployment and a Service, named `rook-ceph-nfs-<name>-a` and so on. If you delete the CephNFS, the operator removes the servers and their keys. The pool `.nfs` and the exports are kept, and a new CephNFS with the same name serves the exports again.",
   crd: async () => (await import("../../api/ceph-nfs/schema.ts")).nfsCrd,
   reasons: nfsReasons,
   isDependent: true,

@@ -7,17 +7,17 @@ import type { Meanings } from "../../reconciler/status/meanings.ts";
 export const nfsReasons = {
   PoolMissing: {
     meaning: "a CephBlockPool manages the pool `.nfs`, and has not created it yet",
-    helps: "see `kubectl describe cephblockpool` for what it waits for",
+    helps: "run `kubectl describe cephblockpool` to see what the CephBlockPool is waiting for",
   },
   PoolNotServed: {
     meaning:
       "no OSD serves the pool `.nfs`, in which the servers store their exports and the records of their clients",
-    helps: "add OSDs; or create a CephBlockPool with `name: .nfs` and a size that fits the cluster",
+    helps: "add OSDs, or create a CephBlockPool with `name: .nfs` and a size that fits the cluster",
   },
   WaitingForDaemons: {
     meaning:
       "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create servers",
-    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+    helps: "run `kubectl describe cephcluster` to see what the cluster is waiting for",
   },
   StartingServers: {
     meaning:
@@ -26,8 +26,8 @@ export const nfsReasons = {
   },
   UpdatingServers: {
     meaning:
-      "the operator is updating the NFS servers one at a time; the message says what the next one waits for",
-    helps: "fix the problem in the message, if there is one",
+      "the operator is updating the NFS servers one at a time; the message says what the next restart is waiting for",
+    helps: "if the message describes a problem, fix it",
   },
   ...removalReasons,
   ...healthReasons,

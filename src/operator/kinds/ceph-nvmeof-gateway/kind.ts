@@ -12,7 +12,7 @@ import { forgetGateway, reconcileNvmeof } from "./reconcile.ts";
 export const nvmeofKind = defineChildKind<CephNVMeOFGateway, NvmeofReason>({
   kind: CephNVMeOFGateway,
   about:
-    "This object runs a group of NVMe-oF gateways. `instances` sets the number of gateways. Each gateway has a Deployment and a Service, named `rook-ceph-nvmeof-<name>-a` and so on. It also has a key, and is registered with the mons. If you delete the object, the operator removes all of these. The subsystems in the gateways' pool and the images are kept. The project's tests have never run the real gateway program.",
+    "This object runs a group of NVMe-oF gateways. `instances` sets the number of gateways. Each gateway has a Deployment and a Service, named `rook-ceph-nvmeof-<name>-a` and so on. Each gateway also has a key, and is registered with the mons. If you delete the object, the operator removes the gateways with their Services, keys and registrations. The subsystems in the gateways' pool and the images are kept. The project's tests have never run the real gateway program.",
   crd: async () => (await import("../../api/ceph-nvmeof-gateway/schema.ts")).nvmeofCrd,
   reasons: nvmeofReasons,
   isDependent: true,

@@ -21,7 +21,7 @@ export const nvmeofReasons = {
   WaitingForDaemons: {
     meaning:
       "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create gateways",
-    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+    helps: "run `kubectl describe cephcluster` to see what the cluster is waiting for",
   },
   StartingGateways: {
     meaning:
@@ -30,8 +30,8 @@ export const nvmeofReasons = {
   },
   UpdatingGateways: {
     meaning:
-      "the operator is updating the gateways one at a time; the message says what the next one waits for",
-    helps: "fix the problem in the message, if there is one",
+      "the operator is updating the gateways one at a time; the message says what the next restart is waiting for",
+    helps: "if the message describes a problem, fix it",
   },
   ...removalReasons,
   ...healthReasons,

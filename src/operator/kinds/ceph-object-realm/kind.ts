@@ -14,7 +14,7 @@ import { realmDependents, removeRealm } from "./remove.ts";
 export const realmKind = defineChildKind<CephObjectRealm, RealmReason>({
   kind: CephObjectRealm,
   about:
-    "This object creates an RGW realm. The operator stores the keys of the realm's system user in the Secret `<name>-keys`. If you set `pull.endpoint`, the operator copies the realm from another cluster instead, and you must provide that Secret. Deleting the object removes the realm from this cluster, unless a preserved zone still belongs to it.",
+    "This object creates an RGW realm. The operator stores the keys of the realm's system user in the Secret `<name>-keys`. If you set `pull.endpoint`, the operator copies the realm from another cluster instead, and you must create the Secret `<name>-keys` yourself. Deleting the object removes the realm from this cluster, unless a preserved zone still belongs to it.",
   crd: async () => (await import("../../api/ceph-object-realm/schema.ts")).realmCrd,
   reasons: realmReasons,
   isDependent: true,

@@ -21,7 +21,7 @@ export const storeAccountReasons = {
     meaning:
       "a user has deleted the CephObjectStoreAccount, but the account still has users or buckets that no Kubernetes object describes",
     helps:
-      "list them with `radosgw-admin`; the account is kept until their owners have removed or moved them",
+      "list the account's users and buckets with `radosgw-admin`. The account is kept until their owners have removed or moved them",
   },
   ...purgeReasons,
   ...handOutReasons,

@@ -18,7 +18,7 @@ import { removeStoreUser } from "./remove.ts";
 export const storeUserKind = defineChildKind<CephObjectStoreUser, StoreUserReason>({
   kind: CephObjectStoreUser,
   about:
-    "This object creates a user in an object store. The operator stores the user's keys in the Secret `rook-ceph-object-user-<store>-<name>`, which has the entries `AccessKey`, `SecretKey` and `Endpoint`. If you delete the object, the operator removes the user as soon as the user owns no buckets. A user that existed before the object is kept.",
+    "This object creates a user in an object store. The operator stores the user's keys in the Secret `rook-ceph-object-user-<store>-<name>`, which has the entries `AccessKey`, `SecretKey` and `Endpoint`. If you delete the object, the operator removes the user as soon as the user owns no buckets. If the user existed before you created the object, the user is kept.",
   crd: async () => (await import("../../api/ceph-object-store-user/schema.ts")).storeUserCrd,
   reasons: storeUserReasons,
   isDependent: true,

@@ -18,12 +18,14 @@ export const storeUserReasons = {
   AccountNotReady: {
     meaning:
       "the CephObjectStoreAccount in `accountRef` does not exist, or has no account in this store",
-    helps: "create it, or see `kubectl describe cephobjectstoreaccount`",
+    helps:
+      "if the CephObjectStoreAccount is missing, create it. Otherwise, run `kubectl describe cephobjectstoreaccount` to see its status",
   },
   KeysMissing: {
     meaning:
       "a Secret that the field `keys` refers to does not exist, or does not contain the specified key",
-    helps: "create the Secret in the namespace of the user; until then the user keeps its keys",
+    helps:
+      "create the Secret in the namespace of the CephObjectStoreUser. Until then, the user keeps its current keys",
   },
   UserRefused: {
     meaning: "RGW refuses a key, a capability, the display name or the placement",

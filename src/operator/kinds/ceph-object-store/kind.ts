@@ -25,7 +25,7 @@ import { removeStore, storeDependents } from "./remove.ts";
 export const objectStoreKind = defineChildKind<CephObjectStore, StoreReason>({
   kind: CephObjectStore,
   about:
-    'A CephObjectStore creates the pools `<name>.rgw.…`, and a realm, a zonegroup and a zone that all have the store\'s name. Its RGWs run in the Deployment `rook-ceph-rgw-<name>-a`, behind the Service `rook-ceph-rgw-<name>`. The store is Ready when the RGWs have answered an S3 request through the Service. If you delete the CephObjectStore, the operator removes all of these, except what the `preserve…OnDelete` fields keep. The deletion is blocked while the store has CephObjectStoreUsers, CephObjectStoreAccounts, bound ObjectBucketClaims or buckets. If you set the annotation `rook.io/force-deletion: "true"`, bucket claims and buckets do not block the deletion.',
+    'A CephObjectStore creates the pools `<name>.rgw.…`, and a realm, a zonegroup and a zone that all have the store\'s name. Its RGWs run in the Deployment `rook-ceph-rgw-<name>-a`, behind the Service `rook-ceph-rgw-<name>`. The store is Ready when the RGWs have answered an S3 request through the Service. If you delete the CephObjectStore, the operator removes everything that it has created for the store, except what the `preserve…OnDelete` fields keep. The deletion is blocked while the store has CephObjectStoreUsers, CephObjectStoreAccounts, bound ObjectBucketClaims or buckets. If you set the annotation `rook.io/force-deletion: "true"`, bucket claims and buckets do not block the deletion.',
   crd: async () => (await import("../../api/ceph-object-store/schema.ts")).objectStoreCrd,
   reasons: objectStoreReasons,
   isDependent: true,

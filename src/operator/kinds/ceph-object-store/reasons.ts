@@ -8,23 +8,25 @@ export const objectStoreReasons = {
   WaitingForDaemons: {
     meaning:
       "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create RGWs",
-    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+    helps: "run `kubectl describe cephcluster` to see what the cluster is waiting for",
   },
   WaitingForZone: {
     meaning: "the CephObjectZone in `zone.name`, its zonegroup or its realm does not exist yet",
-    helps: "create what the message names, or see `kubectl describe cephobjectzone`",
+    helps:
+      "if the object that the message names is missing, create it. Otherwise, run `kubectl describe cephobjectzone` to see the zone's status",
   },
   ZoneTaken: {
     meaning:
       "the store's name is already in use, and the operator changes nothing. Either a zone or zonegroup with this name belongs to another realm, or a realm or zonegroup with this name contains only other zones",
-    helps: "choose another name for the store, or serve that zone with `zone.name`",
+    helps:
+      "choose another name for the store. To serve the existing zone instead, specify it in `zone.name`",
   },
   ZoneHasBuckets: {
     severity: "fault",
     isInSpec: true,
     meaning:
       "a change of `zone.name` would move the RGWs away from their buckets; the operator changes nothing in the store",
-    helps: "undo the change, and create another store for the other zone",
+    helps: "revert `zone.name`, and create another store for the other zone",
   },
   SecretUnusable: {
     meaning:
@@ -35,14 +37,15 @@ export const objectStoreReasons = {
     severity: "outage",
     meaning:
       "the certificate of the RGWs has expired, so clients that verify it cannot connect. The operator warns up to 14 days before a certificate expires",
-    helps: "put a new certificate into the Secret; the operator then restarts the RGWs",
+    helps:
+      "put a new certificate into the store's certificate Secret. The operator then restarts the RGWs",
   },
   OptionRefused: {
     severity: "fault",
     isInSpec: true,
     meaning:
       "Ceph refuses an option of `gateway.rgwConfig`, or an option that the operator derives from another field",
-    helps: "correct or remove the option; the operator sets the others",
+    helps: "correct or remove the option. The operator still sets the other options",
   },
   StartingRGWs: {
     meaning: "RGWs are starting, or one has not come back; the message names its problem",
@@ -51,7 +54,7 @@ export const objectStoreReasons = {
   UpdatingRGWs: {
     meaning:
       "Kubernetes is replacing the RGWs one at a time, or the RGWs' update waits until the OSDs are updated",
-    helps: "fix the problem in the message, if there is one",
+    helps: "if the message describes a problem, fix it",
   },
   GatewayUnreachable: {
     meaning:
@@ -66,7 +69,7 @@ export const objectStoreReasons = {
   },
   StoreNotReady: {
     meaning:
-      "the keys of `rgw-admin-ops-user` are not in their Secret; for an external store, an administrator provides them",
+      "the keys of the user `rgw-admin-ops-user` are not in their Secret. For an external store, an administrator must provide these keys",
     helps:
       "for an external store, create the Secret `rgw-admin-ops-user` with `accessKey` and `secretKey`",
   },

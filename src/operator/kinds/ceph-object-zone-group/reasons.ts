@@ -8,7 +8,7 @@ export const zoneGroupReasons = {
   NameTaken: {
     meaning:
       "a zonegroup of this name belongs to another realm, such as that of a CephObjectStore with the same name",
-    helps: "choose another name, or set `realm` to the realm of that zonegroup",
+    helps: "choose another name, or set `realm` to the realm of the existing zonegroup",
   },
   ...pullReasons,
 } as const satisfies Meanings;

@@ -9,12 +9,13 @@ export const zoneReasons = {
   NameTaken: {
     meaning:
       "a zone of this name belongs to another cluster, realm or zonegroup, or to a CephObjectStore without `zone.name`",
-    helps: "choose another name; the zones of a realm need different names in all clusters",
+    helps:
+      "choose another name. Each zone of a realm needs a name that is unique across all clusters",
   },
   ZoneGroupEmpty: {
     meaning:
       "another zonegroup of the realm has no zone. Ceph does not commit the realm's configuration (its period) until each zonegroup has a zone",
-    helps: "create a CephObjectZone in that zonegroup, or delete the CephObjectZoneGroup",
+    helps: "create a CephObjectZone in the empty zonegroup, or delete that CephObjectZoneGroup",
   },
   ...commitReasons,
   ...pullReasons,

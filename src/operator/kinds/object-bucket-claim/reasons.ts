@@ -9,24 +9,25 @@ import { purgeReasons } from "../../rgw/purge.ts";
 export const claimReasons = {
   StorageClassUnusable: {
     meaning: "the StorageClass does not exist, or names no object store",
-    helps: "create it, with the parameters `objectStoreName` and `objectStoreNamespace`",
+    helps:
+      "create the StorageClass with the parameters `objectStoreName` and `objectStoreNamespace`",
   },
   ...storeReasons,
   BucketTaken: {
     meaning:
       "a bucket of this name belongs to another claim or user, or another claim has an ObjectBucket of the same name",
     helps:
-      "change what the message names; to share a bucket, an administrator names it in a StorageClass",
+      "change the name that the message shows. To share an existing bucket, an administrator must specify the bucket in a StorageClass",
   },
   BucketMissing: {
     meaning:
       "the bucket does not exist. Either the StorageClass specifies a bucket that does not exist, or the bucket of a bound claim has disappeared",
-    helps: "follow the message; the operator never puts an empty bucket in the place of a lost one",
+    helps: "follow the message. The operator never replaces a lost bucket with an empty bucket",
   },
   OwnerUnusable: {
     meaning:
-      "the operator cannot use the owner of the bucket. Either the user in `bucketOwner` does not exist, is reserved, or cannot become the owner. Or the bucket is shared, and its owner cannot change the bucket policy",
-    helps: "follow the message; a bound claim keeps its keys meanwhile",
+      "the operator cannot use the owner of the bucket. One of these is the cause: (1) The user in `bucketOwner` does not exist, is reserved, or cannot become the owner. (2) The bucket is shared, and its owner cannot change the bucket policy",
+    helps: "follow the message. If the claim is already bound, it keeps its keys in the meantime",
   },
   BucketRefused: {
     meaning:

@@ -21,7 +21,7 @@ export const mirroringReasons = {
     meaning:
       "the operator cannot add the peer cluster that a token describes. One of these is the cause: the peer does not answer, it refuses the token's key, or it does not have this pool or file system",
     helps:
-      "check that this cluster's Pods and the operator reach the other's mons, OSDs and MDSs, and that the token is current",
+      "check that this cluster's Pods and the operator can reach the peer's mons, OSDs and MDSs. Also check that the token is current",
   },
 } as const satisfies Meanings;
 

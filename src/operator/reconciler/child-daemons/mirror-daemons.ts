@@ -31,12 +31,12 @@ import { removalReasons, removeDaemons } from "./remove-daemons.ts";
 export const mirrorDaemonReasons = {
   MirrorExists: {
     meaning: "an older object of this kind already runs the mirror daemons of the CephCluster",
-    helps: "delete one of the two; one object serves all pools, or all file systems",
+    helps: "delete one of the two objects. A single object serves all pools, or all file systems",
   },
   WaitingForDaemons: {
     meaning:
       "the Ceph version of the CephCluster's mons is not known yet, so the operator cannot create mirror daemons",
-    helps: "see `kubectl describe cephcluster` for what the cluster waits for",
+    helps: "run `kubectl describe cephcluster` to see what the cluster is waiting for",
   },
   StartingMirrors: {
     meaning:
@@ -45,8 +45,8 @@ export const mirrorDaemonReasons = {
   },
   UpdatingMirrors: {
     meaning:
-      "the operator is updating the mirror daemons one at a time; the message says what the next one waits for",
-    helps: "fix the problem in the message, if there is one",
+      "the operator is updating the mirror daemons one at a time; the message says what the next restart is waiting for",
+    helps: "if the message describes a problem, fix it",
   },
   ...removalReasons,
 } as const satisfies Meanings;

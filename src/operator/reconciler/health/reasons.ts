@@ -15,7 +15,7 @@ export const healthReasons = {
     meaning:
       "placement groups have been inactive for 10 s, or have been peering for 60 s. Usually, too few of their OSDs are up. A CephCluster has this reason only if every pool has such placement groups, or if OSDs are down",
     helps:
-      "bring back the OSDs that are down in `ceph osd tree`; if all are up, check the network between them",
+      "bring back the OSDs that `ceph osd tree` shows as down. If all OSDs are up, check the network between them",
   },
   OSDsFull: {
     severity: "outage",

@@ -12,7 +12,7 @@ export const commonReasons = {
     meaning:
       "a field of the spec has an invalid value; the message names the field, its value and what is allowed",
     helps:
-      "correct the field; until then the operator changes nothing, or, in a CephCluster that runs, only leaves alone what the message names",
+      "correct the field. Until then, the operator changes nothing for this object. A running CephCluster is an exception: the operator skips only the parts that the message names",
   },
   TooManyObjects: {
     meaning:
@@ -23,17 +23,19 @@ export const commonReasons = {
   ClusterMissing: {
     severity: "fault",
     meaning: "there is no CephCluster in the namespace",
-    helps: "create a CephCluster, or create the object in the namespace of one",
+    helps:
+      "create a CephCluster in this namespace, or create the object in a namespace that has a CephCluster",
   },
   ClusterDeleting: {
     meaning:
-      "the CephCluster is being deleted with all its data (`cleanupPolicy.confirmation`), and the operator no longer reconciles the objects that belong to it",
-    helps: "delete the object, which takes effect immediately; or remove the confirmation",
+      "the CephCluster is being deleted with all its data (`cleanupPolicy.confirmation`), and the operator no longer reconciles the objects that belong to this cluster",
+    helps:
+      "delete the object, which takes effect immediately. Alternatively, remove `cleanupPolicy.confirmation` from the CephCluster",
   },
   ClusterIsExternal: {
     meaning:
       "the object needs daemons, but its CephCluster is [external](../sites/external.md); the operator changes nothing",
-    helps: "create the file system or gateway in that cluster itself",
+    helps: "create the file system or gateway directly in the external cluster",
   },
   DaemonsNotSupported: {
     meaning:
@@ -45,7 +47,7 @@ export const commonReasons = {
     meaning:
       "the operator gets no answer. One of these is the cause: the cluster has no mons yet, the mons have no quorum, or the gateways of an object store do not respond",
     helps:
-      "see `kubectl describe cephcluster` for what the cluster waits for; the operator then continues by itself",
+      "run `kubectl describe cephcluster` to see what the cluster is waiting for. The operator continues by itself when Ceph answers",
   },
   MissingRights: {
     severity: "fault",
@@ -65,7 +67,8 @@ export const commonReasons = {
   ObjectHasDependents: {
     meaning:
       "a user has deleted the object, but it is still in use. The message lists what uses it",
-    helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
+    helps:
+      "delete what the message lists, if nobody needs its data. Until then, the deleted object keeps working",
   },
   NotRequested: {
     meaning:
@@ -75,7 +78,7 @@ export const commonReasons = {
   NotOwned: {
     meaning:
       "the next step cannot be undone, and the operator cannot prove that the data or resource to be destroyed belongs to this object",
-    helps: "follow the message; `rook.io/force-deletion` does not help",
+    helps: "follow the message. The annotation `rook.io/force-deletion` does not skip this check",
   },
   ObjectHasNoDependents: {
     meaning: "`DeletionIsBlocked=False`: nothing uses the object any more",
@@ -85,7 +88,8 @@ export const commonReasons = {
     severity: "warning",
     meaning:
       "the operator does not reconcile the object, so `Ready` is `Unknown`. One of these is the cause: the label `ceph.rook.io/do-not-reconcile` is set, `jackdaw recover` is working on the cluster, or the cluster is [shut down](../operate/shutdown.md)",
-    helps: "remove the label, let the command finish, or run `jackdaw start`",
+    helps:
+      "depending on the cause, remove the label, let `jackdaw recover` finish, or run `jackdaw start`",
   },
 } as const satisfies Meanings;
 
@@ -111,7 +115,7 @@ export const commonEvents = {
   ReconcileSkipped: {
     type: "Normal",
     meaning:
-      "the operator sends this event together with `NotReconciled`, because Rook uses this name",
+      "the operator sends this event together with `NotReconciled`, because Rook uses the name `ReconcileSkipped` for it",
     helps: "see the message",
   },
   Destroying: {
@@ -129,14 +133,15 @@ export const commonEvents = {
     type: "Warning",
     meaning:
       "a bucket claim with a `bucketOwner` was deleted, and the operator keeps its bucket. However, RGW might still be deleting the bucket because of an earlier reclaim policy",
-    helps: "if that policy was Delete, restart all RGWs; otherwise nothing",
+    helps:
+      "if the earlier reclaim policy was `Delete`, restart all RGWs. Otherwise, you do not need to do anything",
   },
   PoolLost: {
     type: "Warning",
     meaning:
       "a pool of the object no longer exists in Ceph, so the operator creates a new, empty pool with the same name",
     helps:
-      "restore its volumes or buckets from a backup; `jackdaw volumes` shows which volumes are missing",
+      "restore the pool's volumes or buckets from a backup. `jackdaw volumes` shows which volumes are missing",
   },
   SettingRemoved: {
     type: "Warning",
@@ -149,13 +154,13 @@ export const commonEvents = {
     meaning:
       "the operator has [undone a change](../operate/manual-work.md#which-changes-the-operator-undoes) that does not match the spec. Somebody has changed a setting in Ceph or a daemon's Deployment, or keeps changing another object that the operator manages",
     helps:
-      "to keep the change, set the field of the spec that the message names; stop a program that keeps changing an object",
+      "to keep the change, set the field of the spec that the message names. If a program keeps changing an object, stop that program",
   },
   AtRisk: {
     type: "Warning",
     meaning:
       "data, or the access to it, is in danger. This can also happen while the object is Ready. The status repeats the event's message after `warning:`",
-    helps: "do what the message says soon, before data or the access to it is lost",
+    helps: "follow the message soon, before you lose data or the access to it",
   },
   NotYetSupported: {
     type: "Warning",
@@ -165,7 +170,8 @@ export const commonEvents = {
   ObjectHasDependents: {
     type: "Warning",
     meaning: "the deletion is blocked, because the object is still in use",
-    helps: "delete what the message lists, if nobody needs its data; the object works meanwhile",
+    helps:
+      "delete what the message lists, if nobody needs its data. Until then, the deleted object keeps working",
   },
 } as const satisfies EventMeanings;
 

@@ -129,7 +129,7 @@ export const storageFields = {
         acts("reported"),
       ),
       flappingRestartIntervalHours: whole(
-        "An OSD stops itself if other OSDs often report it as down. This field sets how many hours it then waits before it restarts. Defaults to 0.",
+        "An OSD stops itself if other OSDs often report it as down. This field sets how many hours such an OSD waits before it restarts. Defaults to 0.",
       ).meta(acts("reset")),
       fullRatio: ratio("Usage ratio of an OSD above which clients can no longer write.").meta(
         acts("reported"),

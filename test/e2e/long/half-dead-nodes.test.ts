@@ -183,12 +183,16 @@ describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
       const { mdsEpoch } = await readMaps();
 
       await testCluster.setPart(3, "kubelet", "break");
-      await onlyOn("node2", async () => {
-        await kubectl(["delete", "-n", namespace, pod, "--wait=false"]);
-        await eventually("two MDSs displace each other", async () =>
-          expect((await readMaps()).mdsEpoch).toBeGreaterThan(mdsEpoch + 10),
-        );
-      }).finally(() => testCluster.setPart(3, "kubelet", "repair"));
+      try {
+        await onlyOn("node2", async () => {
+          await kubectl(["delete", "-n", namespace, pod, "--wait=false"]);
+          await eventually("two MDSs displace each other", async () =>
+            expect((await readMaps()).mdsEpoch).toBeGreaterThan(mdsEpoch + 10),
+          );
+        });
+      } finally {
+        await testCluster.setPart(3, "kubelet", "repair");
+      }
 
       // the kubelet would kill it after 30 s
       await kubectl(["wait", "-n", namespace, pod, "--for=delete", "--timeout=20s"]);

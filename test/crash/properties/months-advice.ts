@@ -17,11 +17,11 @@ const destructive = /osd (purge|destroy|rm|lost)|delete pvc|pool (rm|delete)|--r
 
 /**
  * Kubernetes cannot tell a lost disk from one in a renamed node, or from one with a later OSD. So the
- * status may offer to remove an OSD if its disk is lost, which the operator does only when Ceph has
- * copied the data.
+ * status may offer to remove or replace an OSD if its disk is lost. The operator does either only
+ * when Ceph has copied the data.
  */
 function isDestructive({ text, commands }: Step): boolean {
-  const isForLostDisk = /if (it is|the disks are) lost, remove the OSD$/.test(text);
+  const isForLostDisk = /if (it is|the disks are) lost, (remove|replace) the OSD$/.test(text);
   const givesUpOsd = commands.some((each) => each.includes("osd.rook.io/"));
   return commands.some((each) => destructive.test(each)) || (givesUpOsd && !isForLostDisk);
 }

@@ -23,8 +23,8 @@ import { type Look, readFact } from "../../cluster/look.ts";
 import { type CheckFacts, observeChecks } from "../health-checks/observe.ts";
 
 /**
- * `hasMajority`: the Pods of most mons are ready, or have just started. Ceph is not asked if it is
- * external or has no mons, or if the user lacks a right.
+ * `hasMajority`: the Pods of most mons are ready or have just started, or the mons have shown their
+ * quorum. Ceph is not asked if it is external or has no mons, or if the user lacks a right.
  */
 export type CephAnswer =
   | {
@@ -43,6 +43,8 @@ export type CephAnswer =
       readonly type: "silent";
       readonly hasMajority: boolean;
       readonly words: string;
+      /** The mons have given their status, and only a later question has failed. */
+      readonly hasQuorum?: true;
       /** The mons have a quorum, which refuses the admin key. */
       readonly isKeyRefused?: true;
     }
@@ -69,11 +71,14 @@ export async function askCeph(
       ? { type: "notAsked", lacksIdentity: "value" in reached }
       : { type: "silent", hasMajority, words: "" };
   let words = "";
+  let hasQuorum = false;
   for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
     const ceph = withTimeout(connection, timeoutMs);
     try {
-      const health = await observeHealth(ceph, await readStatus(ceph), look.clock.now());
-      const { status, osdMap } = health;
+      const status = await readStatus(ceph);
+      hasQuorum = status.quorum.length > 0;
+      const health = await observeHealth(ceph, status, look.clock.now());
+      const { osdMap } = health;
       const hasMgr = status.mgrmap.available;
       const askingCrush = orUndefined(crushDump(ceph));
       const [checks, crush, settings, unscaled] = await Promise.all([
@@ -112,7 +117,9 @@ export async function askCeph(
       if (hasMajority) return { type: "notAsked" };
     }
   }
-  return { type: "silent", hasMajority, words };
+  return hasQuorum
+    ? { type: "silent", hasMajority: true, hasQuorum, words }
+    : { type: "silent", hasMajority, words };
 }
 
 /**

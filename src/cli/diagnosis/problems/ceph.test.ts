@@ -1,4 +1,6 @@
 import { expect, test } from "@jest/globals";
+import { setPower } from "../../../../test/support/applications.ts";
+import { runFor } from "../../../../test/support/go-back.ts";
 import {
   commandsOf,
   remediesOf,
@@ -9,6 +11,7 @@ import {
 import { keyOf } from "../../../../test/support/store-objects.ts";
 import { createSettledWorld } from "../../../../test/support/test-world.ts";
 import { Deployment, Pod } from "../../../library/kube/index.ts";
+import { typedStore } from "../../../library/simkube/index.ts";
 import { CephError } from "../../../operator/ceph/ceph-error.ts";
 import { clusterStatus } from "../../../operator/ceph/commands/cluster.ts";
 import { osdDump } from "../../../operator/ceph/commands/osd.ts";
@@ -260,6 +263,23 @@ test("an OSD that Ceph has missed for minutes remains a fault when another OSD r
   await world.clock.advance(10_000);
 
   expect((await look()).problems).toMatchObject([{ severity: "fault", code: "DaemonNotInCeph" }]);
+});
+
+test("mons that give their status have a quorum, although most of their Pods are unready", async () => {
+  const { world, look } = await statusScene();
+  const store = typedStore(world.sim.store);
+  setPower(store, "node1", "off");
+  setPower(store, "node3", "no-kubelet");
+  await runFor(world, 1200, 300);
+  world.ceph.surround(async ({ prefix }, run) => {
+    if (prefix === "osd dump") throw new CephError("timedOut", prefix, "no answer within 4 s");
+    return run();
+  });
+
+  const status = await look();
+
+  expect(screen(status)).toContain("Ceph does not answer this command");
+  expect(screen(status)).not.toContain("no quorum");
 });
 
 test("a rank in replay is progress at first, and then an outage of its claims", async () => {

@@ -109,7 +109,7 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
       },
     ];
   const lacksMons = !ceph.hasMajority || (knowsDaemons(seen) && !areMostMonsReady(seen));
-  if (lacksMons || isSilentForOperator) return [noQuorum(seen)];
+  if (ceph.hasQuorum !== true && (lacksMons || isSilentForOperator)) return [noQuorum(seen)];
   const help = [
     ...helpWithMons(seen),
     advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`),

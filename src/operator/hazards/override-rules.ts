@@ -11,7 +11,7 @@ export const overrideRules = {
     level: "warning",
     needs: "field",
     meaning:
-      "Ceph cannot parse the ceph.conf in the ConfigMap `rook-config-override`. Running daemons keep working, but no daemon can start again, for example after a power failure. A common cause is a missing line break at the end of the text, which both `kubectl create configmap --from-literal` and Kustomize can drop.",
+      "Ceph cannot parse the ceph.conf in the ConfigMap `rook-config-override`. Running daemons keep working, but no daemon can start again, for example after a power failure. A common cause is a missing line break at the end of the text, which both kubectl's flag `--from-literal` and Kustomize can drop.",
     remedy:
       "Correct the text in the ConfigMap. The operator does not restart any running daemon until you have corrected the text or accepted the hazard. Upgrades, key rotations and OSD migrations therefore pause. `jackdaw shutdown` warns about this hazard, but still shuts the cluster down. **Correct the ConfigMap before you power the nodes on again.**",
     find: unreadableOverride,

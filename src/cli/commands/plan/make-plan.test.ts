@@ -291,7 +291,7 @@ describe("a plan", () => {
     });
 
     expect(explainPlan(await plan())).toMatch(
-      /^The operator would .*\n\nThese acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 copies: .*\n\n/,
+      /^The operator would .*\n\nThese acts cannot be undone:\n {2}CephBlockPool "rook-ceph\/mgr": The operator will reduce pool .mgr from 3 to 2 replicas: .*\n\n/,
     );
   });
 

@@ -6,7 +6,7 @@ import { Node } from "../../../library/kube/index.ts";
 import { disksAnnotation, powerAnnotation } from "../../../library/simkube/controllers/nodes.ts";
 import { observe } from "../observe.ts";
 
-test("the removal of an OSD is offered only until another node shows its disk", async () => {
+test("the replacement of an OSD is offered only until another node shows its disk", async () => {
   const disks = { node1: "sdb", node2: "sdb", node3: "sdb#three", node4: "sdb#four" };
   const spec = { storage: { useAllNodes: true, useAllDevices: true } };
   const world = await createTestWorld({ devices: {}, nodes: 4, disks, spec });
@@ -28,7 +28,7 @@ test("the removal of an OSD is offered only until another node shows its disk", 
   };
 
   await reboot("node4", "sdc=ext4");
-  expect(remediesOf(await lookAfter(3))).toContain("osd.rook.io/remove");
+  expect(remediesOf(await lookAfter(3))).toContain("osd.rook.io/replace");
 
   // two other nodes reach the disk, so the OSD cannot follow it
   await reboot("node4", "sdb#four");

@@ -25,7 +25,7 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
     case "brokenOsd":
       return sayBroken(reason.daemon);
     case "paused":
-      return "its Deployment is paused; continue with `kubectl rollout resume`";
+      return "its Deployment is paused; resume its rollout";
     case "overrideUnreadable":
       return `it could not start again, because Ceph cannot read ConfigMap ${names.override}`;
     case "awaits":

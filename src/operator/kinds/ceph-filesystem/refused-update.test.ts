@@ -77,7 +77,7 @@ test.each([
 
   expect([ranksOf(world), await updatedMdss(world)]).toEqual([2, 0]);
   expect((await world.conditionOf(CephFilesystem, "myfs", "Ready"))?.message).toContain(
-    "kubectl rollout resume",
+    "resume its rollout",
   );
 
   await pause(false);

@@ -148,6 +148,10 @@ const ofOneMon = (message: string) =>
     .replace("2 of 3 in", "0 of 1 in")
     .replace("node2", "node1")
     .replace("; mon <mon> will be replaced at <time> unless it comes back", "");
+const ofDiskWithSerial = (message: string) =>
+  message
+    .replace("wipe it with", "wipe it (serial number <serial>) with")
+    .replaceAll(/(--all |of=)<device>/g, "$1<path>");
 const ofOneDomain = (message: string) =>
   message.replace("there are <domains>", "there is <domains>");
 const ofOneNode = (message: string) =>
@@ -315,6 +319,8 @@ describe("within a minute kubectl tells what keeps a cluster from being Ready, a
         await want(withNode1([disk, used]));
       },
       cure: () => want(),
+      ofOneNode: ofDiskWithSerial,
+      values: { type: "swap", serial: "node1-disk1", path: "/dev/disk/by-id/node1-disk1" },
     },
     {
       cause: "an OSD that is out",

@@ -459,6 +459,45 @@ describe("a restart of mons", () => {
     expect(verdictsOf(await look())).toContain("fault CephUnreachable");
   });
 
+  test.each([
+    ["its node returns", "off"],
+    ["it gets a new Pod", "no-peers"],
+  ])("does not excuse an older loss of the quorum if %s", async (_what, fault) => {
+    const { world, kube, annotate, power, look } = await plannedScene();
+    await annotate("node1", { [powerAnnotation]: fault });
+    await annotate("node3", { [powerAnnotation]: "no-peers" });
+    await runFor(world, 1200, 300);
+    world.sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 60_000 }));
+    if (fault === "off") await power("node1", "on");
+    for (const { metadata } of await kube.list(Pod, { labels: { mon: "a" } }))
+      await kube.delete(Pod, metadata);
+    await runFor(world, 10, 5);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+    const status = await look();
+
+    expect(status.state).toBe("outage");
+    expect(screen(status)).not.toContain("comes or goes");
+  });
+
+  test("in a long update may keep Ceph silent for the operator too", async () => {
+    const { world, kube, change, look } = await plannedScene();
+    await change({ resources: { mon: { requests: { memory: "2Gi" } } } });
+    await world.reconcile(keyOf(namespace));
+    await world.clock.advance(600_000);
+    world.sim.faults.onStart(() => ({ type: "serve", readyAfterMs: 60_000 }));
+    await runFor(world, 10, 5);
+    world.ceph.intercept(({ prefix }) => {
+      throw new CephError("timedOut", prefix, "no answer within 4 s");
+    });
+    await world.reconcile(keyOf(namespace));
+
+    const cluster = await kube.get(CephCluster, keyOf(namespace));
+    expect(cluster?.status?.ceph?.details).toHaveProperty("error");
+    expect((await look()).state).toBe("progress");
+  });
+
   test("does not excuse a silent Ceph whose PGs were last inactive", async () => {
     const { world, stateAfter } = await restarted(["a"]);
     const details = { PG_AVAILABILITY: { severity: "HEALTH_WARN", message: "1 pg inactive" } };

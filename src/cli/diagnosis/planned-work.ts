@@ -20,6 +20,7 @@ import { appOf } from "../../operator/daemons/labels.ts";
 import { belongingTo, labelled, withHostname } from "../../operator/daemons/lookups.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../operator/daemons/mon-request.ts";
 import {
+  appliedAt,
   hasEnded,
   isReady,
   readySince,
@@ -56,6 +57,8 @@ const deletionMs = 40_000;
 const taintDelayMs = 10_000;
 /** Milliseconds within which the mons notice that one has come or gone, and elect a leader. */
 const electionMs = 30_000;
+/** Milliseconds for which the stop and the start of a mon, with an election each, may silence Ceph. */
+const silenceMs = 2 * electionMs;
 /** Milliseconds after the last restart within which the operator changes the type of tickets. */
 const ticketsMs = 120_000;
 
@@ -297,6 +300,20 @@ export function isMonRestarting(seen: Observed): boolean {
     const changed = timeOf(deletionTimestamp) ?? (isSuccessor ? (started ?? createdAt(pod)) : 0);
     return now - changed < electionMs;
   });
+}
+
+/**
+ * Whether something shows that Ceph has answered within the last minute: the CephCluster was Ready,
+ * Rook has noted a change of its health, or a roll-out has reached a mon. A mon's start does not show
+ * that, because mons also start in the middle of an outage.
+ */
+export function hasJustAnswered({ cluster, deployments, now }: Observed): boolean {
+  const ready = cluster?.status?.conditions?.find(({ type }) => type === "Ready");
+  return [
+    timeOf(ready?.lastTransitionTime),
+    timeOf(cluster?.status?.ceph?.lastChanged),
+    ...labelled(deployments, "app", apps.mon).map(appliedAt),
+  ].some((at = 0) => now - at < silenceMs);
 }
 
 /** Whether the operator reports that it changes the monmap. Each such change starts an election. */

@@ -10,8 +10,9 @@ import { quoteCode } from "../../findings/catalog.ts";
 import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { checkProblems, helpIfExternal, namedBy } from "../health-checks/problems.ts";
+import { errorOf } from "../observe/network.ts";
 import { isUnready, type Observed, votingMons } from "../observe.ts";
-import { isChangingMons, isMonRestarting } from "../planned-work.ts";
+import { hasJustAnswered, isChangingMons, isMonRestarting } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
 import { faultProblem, faultsOf, unfoundFirst } from "./ceph-faults.ts";
@@ -79,24 +80,14 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     lines: [],
   }));
   const checks = checkProblems(seen, { raised, deployments }, []);
-  const isSilentForOperator =
-    !isOperatorDown && cluster?.status?.ceph?.details?.["error"] !== undefined;
+  const isSilentForOperator = !isOperatorDown && errorOf(cluster) !== undefined;
   if (ceph.type === "notAsked")
     return isSilentForOperator && !(cluster && isExternal(cluster))
       ? [noQuorum(seen)]
       : [...(record === undefined ? [] : stoppedClientProblems(seen)), ...checks];
   // that has a problem of its own, and shows that the mons have a quorum
   if (ceph.isKeyRefused === true) return [];
-  // an election explains the silence, but not the inactive PGs that the operator has last seen
-  const wereServing =
-    record === undefined
-      ? !lacksOsdsWidely(seen)
-      : !raised.some(({ code }) => code === "PG_AVAILABILITY");
-  // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
-  const isOperatorAtWork = record !== undefined && isChangingMons(seen) && areMostMonsReady(seen);
-  // a failover causes elections too, but it follows a fault
-  const isFailover = isChangingMons(seen) && raised.some(({ code }) => code.endsWith("_DOWN"));
-  if (ceph.hasMajority && wereServing && !isFailover && (isMonRestarting(seen) || isOperatorAtWork))
+  if (ceph.hasMajority && isMereElection(seen, record))
     return [
       {
         severity: "progress",
@@ -129,6 +120,24 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
     },
     ...checks,
   ];
+}
+
+/**
+ * Whether a mon that comes or goes explains why Ceph is silent. That needs evidence that Ceph has
+ * served until then, because an election explains no outage that has begun before it.
+ */
+function isMereElection(seen: Observed, record: ReturnType<typeof recordOf>): boolean {
+  if (record === undefined) {
+    const hasAnswered = errorOf(seen.cluster) === undefined || hasJustAnswered(seen);
+    return hasAnswered && !lacksOsdsWidely(seen) && isMonRestarting(seen);
+  }
+  const codes = Object.keys(record.details ?? {});
+  if (codes.includes("PG_AVAILABILITY")) return false;
+  if (!isChangingMons(seen)) return isMonRestarting(seen);
+  // a failover causes elections too, but it follows a fault
+  if (codes.some((code) => code.endsWith("_DOWN"))) return false;
+  // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
+  return areMostMonsReady(seen) || isMonRestarting(seen);
 }
 
 /**

@@ -32,6 +32,13 @@ export function refusalsContract({ configMap, deployment, key, subject }: Contra
       spec: { template: { spec: { containers: [{ name: "main", image: "other:none" }] } } },
     };
     expect(await failure(kube.mergePatch(Job, where, image))).toBe("invalid");
+
+    // a suspended Job that has never started may still get another node
+    const nodeSelector = { "kubernetes.io/hostname": "other" };
+    const moved = await kube.mergePatch(Job, where, {
+      spec: { template: { spec: { nodeSelector } } },
+    });
+    expect(moved.spec?.template.spec?.nodeSelector).toEqual(nodeSelector);
   });
 
   test("a Deployment's selector must match the labels of its template", async () => {

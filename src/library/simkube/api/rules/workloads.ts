@@ -151,7 +151,11 @@ export function* jobRules({ metadata, spec }: Job, before: Job | undefined): Cau
   ] as const)
     if (!isDeepStrictEqual(before.spec?.[field], spec?.[field]))
       yield immutable(`spec.${field}`, spec?.[field]);
-  // a suspended Job that has not started may change its scheduling fields; this is not simulated
-  if (!isDeepStrictEqual(before.spec?.template, spec?.template))
+  // a suspended Job that has not started may change its scheduling fields; of those, only the node
+  // selector is simulated
+  const mayMove = before.spec?.suspend === true && before.status?.startTime === undefined;
+  const fixedPartOf = (template: NonNullable<Job["spec"]>["template"] | undefined) =>
+    mayMove ? { ...template, spec: { ...template?.spec, nodeSelector: undefined } } : template;
+  if (!isDeepStrictEqual(fixedPartOf(before.spec?.template), fixedPartOf(spec?.template)))
     yield immutable("spec.template", spec?.template);
 }

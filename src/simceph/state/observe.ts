@@ -4,7 +4,7 @@ import type { DaemonView } from "../pods/daemon-view.ts";
 import { type CrushPlace, keepBuckets, placeOf, updatesCrushOnStart } from "./crush-place.ts";
 import { advanceMoves, catchUp, markOsd } from "./data-moves.ts";
 import { assignRanks, observeMdss } from "./mds.ts";
-import { isTurn, listedProcesses } from "./one-name.ts";
+import { forgetDeletedPods, isTurn, listedProcesses } from "./one-name.ts";
 import { advanceReports, changeMgr, delayReports } from "./pg-reports.ts";
 import { finishPools } from "./placement-groups.ts";
 import { observeClients } from "./sim-clients.ts";
@@ -52,6 +52,7 @@ export function observe(state: SimState, from: Observation): void {
     daemonPods(view, namespace, type, version).filter(
       ({ fsid }) => fsid === undefined || fsid === state.fsid,
     );
+  if (state.keysOfPods !== undefined) forgetDeletedPods(state, [...pods("mgr"), ...pods("mds")]);
   observeMons(
     state,
     pods("mon").filter(({ version: its }) => major(its) >= state.minMonRelease),

@@ -50,6 +50,12 @@ export function listedProcesses(
   });
 }
 
+/** A restore of etcd can bring a deleted Pod back, and its kubelet then starts a new process. */
+export function forgetDeletedPods({ keysOfPods }: SimState, pods: readonly DaemonPod[]): void {
+  for (const uid of keysOfPods?.keys() ?? [])
+    if (!pods.some((pod) => pod.uid === uid)) keysOfPods?.delete(uid);
+}
+
 /** Whether this is the UID that a process has for one turn. Early releases recorded none. */
 export const isTurn = (uid: string | undefined): boolean => uid?.includes(" ") === true;
 

@@ -49,7 +49,9 @@ export interface Deed extends Choice {
   readonly thenMs: number;
 }
 
-const isComplete = ({ ceph }: Life) =>
+/** Whether all data has its replicas. Without a quorum, Ceph's maps do not show a dead disk. */
+const isComplete = ({ ceph, deadDisks }: Life) =>
+  ![...ceph.osds.values()].some(({ up, uuid }) => up && deadDisks.has(uuid)) &&
   pgStates(ceph).every(({ state_name }) => !/undersized|degraded|unknown/.test(state_name));
 
 /** A drain, a repair, and an uncordon. */

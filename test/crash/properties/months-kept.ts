@@ -24,14 +24,26 @@ function soundOsdsOf({ ceph, world }: Life): string[] {
   return [...ceph.osds.values()].map(({ uuid }) => uuid).filter((uuid) => onDisks.includes(uuid));
 }
 
-/** Throws as soon as something is gone that exists now, except an OSD that the user gives up. */
+const encryptionOf = ({ cluster }: Life) =>
+  cluster.spec.storage?.storageClassDeviceSets?.some(({ encrypted }) => encrypted === true);
+
+/**
+ * Throws as soon as something is gone that exists now. The exceptions are an OSD that the user gives
+ * up, and one that the operator has marked out because the restored spec confirms its migration.
+ */
 export function watchKept(life: Life): Watcher {
   const data = dataOf(life);
   const osds = soundOsdsOf(life);
+  const encryption = encryptionOf(life);
+  const migrated = new Set<string>();
   return {
     enter: () => {},
     check: () => {
-      const left = new Set([...dataOf(life), ...soundOsdsOf(life), ...life.deadDisks.keys()]);
+      const isConfirmed = life.cluster.spec.storage?.migration?.confirmation !== undefined;
+      if (isConfirmed && encryptionOf(life) !== encryption)
+        for (const osd of life.ceph.osds.values()) if (osd.up && !osd.in) migrated.add(osd.uuid);
+      const excused = [...life.deadDisks.keys(), ...migrated];
+      const left = new Set([...dataOf(life), ...soundOsdsOf(life), ...excused]);
       const lostData = data.find((what) => !left.has(what));
       if (lostData !== undefined) throw new Error(`the restore has cost ${lostData}`);
       const lostOsd = osds.find((uuid) => !left.has(uuid));

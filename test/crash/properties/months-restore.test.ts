@@ -1,6 +1,6 @@
 import { expect, test } from "@jest/globals";
 import { type Deed, livesThrough } from "./months.ts";
-import { hour, minute, quickHardware } from "./months-life.ts";
+import { day, hour, minute, quickHardware } from "./months-life.ts";
 import type { Restore } from "./months-restore.ts";
 import type { Site } from "./months-site.ts";
 
@@ -18,10 +18,24 @@ test.each(
     "a mon was replaced on three nodes": savedIn(onDisks, "moveMon", "deed"),
     "a pool was deleted and created again": savedIn(onDisks, "recreatePool", "request"),
     "the OSDs were migrated": savedIn(onClaims, "migrateOsds", "request"),
+    "the OSDs were migrated, and migrated back": {
+      site: onClaims,
+      deeds: [1, 2].map((which) => ({
+        type: "migrateOsds" as const,
+        which,
+        forMs: 0,
+        thenMs: day,
+      })),
+      restore: { deed: 0, from: "request" as const, writes: 1, unnoticedMs: 90 * minute },
+    },
     "a claim got another volume": savedIn(onClaims, "diskDies", "deed"),
     "a kubelet has come back": {
       ...savedIn(onDisks, "nodeHalfFails", "deed", 22),
       deeds: [{ type: "nodeHalfFails" as const, which: 15, forMs: 2 * minute, thenMs: hour }],
+    },
+    "the mgr was locked out, and its Pod deleted": {
+      ...savedIn(onDisks, "nodeHalfFails", "deed"),
+      deeds: [{ type: "nodeHalfFails" as const, which: 0, forMs: 15 * minute, thenMs: hour }],
     },
     "the operator created a claim": savedIn(onClaims, "newDisk", "deed", 1),
   }),

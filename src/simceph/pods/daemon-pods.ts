@@ -30,6 +30,8 @@ export interface DaemonPod {
    */
   readonly host: string;
   readonly nodeName: string;
+  /** Milliseconds since 1970. */
+  readonly createdAt: number;
   readonly version: string;
   /** The parsed `--crush-location` of an OSD. */
   readonly location: CrushPlace;
@@ -93,6 +95,7 @@ function daemonPod(
     name: pod.metadata.name ?? "",
     ready: address !== undefined && pod.status?.phase !== "Failed" && runs && !sleeps(container),
     readySince: Date.parse(ready?.lastTransitionTime ?? "") || 0,
+    createdAt: Date.parse(pod.metadata.creationTimestamp ?? "") || 0,
     hangs: pod.metadata.annotations?.[hangsAnnotation] !== undefined,
     fsid: flag(container, "--fsid"),
     host: address ?? "",

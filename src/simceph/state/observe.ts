@@ -214,8 +214,12 @@ function hasMonInZone({ stretch, mons }: SimState, { location }: SimOsd): boolea
 }
 
 function observeOsds(state: SimState, pods: readonly DaemonPod[], now: number): void {
+  // a volume is attached to one node, so the newest Pod of a portable OSD has taken it from the others
   const running = new Map(
-    pods.filter(({ ready, hangs }) => ready && !hangs).map((pod) => [Number(pod.id), pod]),
+    pods
+      .filter(({ ready, hangs }) => ready && !hangs)
+      .sort((a, b) => a.createdAt - b.createdAt)
+      .map((pod) => [Number(pod.id), pod]),
   );
   for (const osd of state.osds.values()) {
     const pod = running.get(osd.id);

@@ -71,6 +71,20 @@ describe("evictions in the simulated cluster", () => {
     evict();
   });
 
+  test("an evicted Pod counts again if it is not deleted within two minutes", async () => {
+    budget("one", { maxUnavailable: 1 });
+    await clock.advance(100);
+    const [found] = world.list(PodDisruptionBudget, "ns");
+    if (found?.status === undefined) throw new Error("there is no budget");
+    const evictedAt = new Date(clock.now() - 121_000).toISOString();
+    const disruptedPods = { [pods()[0]?.metadata.name ?? ""]: evictedAt };
+    world.setStatus(PodDisruptionBudget, found, { ...found.status, disruptedPods });
+    await clock.advance(100);
+
+    expect(status()?.disruptedPods).toBeUndefined();
+    expect(status()).toMatchObject({ currentHealthy: 3, disruptionsAllowed: 1 });
+  });
+
   test("an eviction is refused before the disruption controller has processed the budget", () => {
     budget("new", { maxUnavailable: 1 });
     expect(evict).toThrow(expect.objectContaining({ code: "tooManyRequests", httpStatus: 429 }));

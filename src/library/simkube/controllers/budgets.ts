@@ -10,21 +10,27 @@ import { controllerOf, isStaying } from "./owned.ts";
 import { isPodReady } from "./replicas.ts";
 import { ReplicaSet, type TypedStore } from "./sim-kinds.ts";
 
+/** Milliseconds after which the controller no longer expects the deletion of an evicted Pod. */
+const deletionMs = 120_000;
+
 /**
  * The disruption controller: computes how many of the selected Pods may be evicted now. The
  * expected number of Pods is the replicas of their Deployments. An evicted Pod that still exists
- * does not count as healthy.
+ * does not count as healthy for `deletionMs`.
  */
 export function reconcileBudget(
   store: TypedStore,
   budget: PodDisruptionBudget,
   pods: readonly Pod[],
+  now: number,
 ): void {
   const selects = specSelector(budget.spec?.selector);
   const selected = pods.filter((pod) => selects(pod as unknown as SimObject));
   const evicted = Object.fromEntries(
-    Object.entries(budget.status?.disruptedPods ?? {}).filter(([name]) =>
-      selected.some((pod) => pod.metadata.name === name && isStaying(pod)),
+    Object.entries(budget.status?.disruptedPods ?? {}).filter(
+      ([name, at]) =>
+        now - Date.parse(at) < deletionMs &&
+        selected.some((pod) => pod.metadata.name === name && isStaying(pod)),
     ),
   );
   const healthy = selected.filter(

@@ -231,11 +231,11 @@ function onNode(
   desk.markPending();
 }
 
-function markBudgets({ store, agenda }: Parts, namespace: string): void {
+function markBudgets({ store, agenda, clock }: Parts, namespace: string): void {
   agenda.mark(`budgets ${namespace}`, () => {
     const pods = store.list(Pod, namespace);
     for (const budget of store.list(PodDisruptionBudget, namespace))
-      reconcileBudget(store, budget, pods);
+      reconcileBudget(store, budget, pods, clock.now());
   });
 }
 

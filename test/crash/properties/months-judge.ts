@@ -60,6 +60,7 @@ const clientsWait = "clients wait";
 const clientsWrite = "clients write";
 const allIsWhole = "all is whole";
 const cephReports = "Ceph reports on its PGs";
+const monsHaveQuorum = "the mons have a quorum";
 const dataRests = "no data moves";
 const dataIsCopied = "data is being copied";
 const cordonsOf = (life: Life) =>
@@ -75,6 +76,7 @@ const lastingFacts = (life: Life) => [
   ...(copiesData(life) ? [dataIsCopied] : []),
   canWrite(life) ? clientsWrite : clientsWait,
   ...(isRunningWhole(life) ? [allIsWhole] : []),
+  ...(hasQuorum(life.ceph) ? [monsHaveQuorum] : []),
   ...(hasQuorum(life.ceph) && life.ceph.mgrs.length > 0 ? [cephReports] : []),
 ];
 
@@ -154,7 +156,12 @@ function healthSurvivesANode({ life, status, ageOf }: Case): string | undefined 
 
 function progressEnds({ life, status, ageOf }: Case): string | undefined {
   if (status.state !== "progress") return undefined;
-  if (missedNodes(life).some((name) => ageOf(name) > longestWorkMs))
+  // only Ceph misses a node that lacks its route to the others, and it needs a quorum for that
+  const isNews = (name: string) =>
+    hasPower(life.node(name)) &&
+    ageOf(monsHaveQuorum) >= 0 &&
+    ageOf(monsHaveQuorum) <= noticedAfterMs(life, name);
+  if (missedNodes(life).some((name) => ageOf(name) > longestWorkMs && !isNews(name)))
     return "it says progress, but a node has been off for too long";
   const standsStill = !movesData(life) && ageOf(stageOf(life)) > longestWorkMs;
   return standsStill ? "it says progress, but nothing gets on" : undefined;

@@ -139,21 +139,24 @@ const intervalMs = 60_000;
  */
 const readsOfAnyWorkload = 200;
 
-/**
- * An additional pass may meet PGs that peer. It then closes the OSDs' budget, which opens 12 s after
- * their change.
- */
-const closedBudgetMs = 15_000;
+/** How long a budget remains closed if a fault has made an additional pass close it. */
+export const closedBudgetMs: Readonly<Record<string, number>> = {
+  // the pass has met PGs that peer, and the budget opens 12 s after their change
+  "rook-ceph-osd": 15_000,
+  // a mon was out of quorum while the cache showed its Pod as ready. The next passes cannot tell
+  // why the budget has closed, and wait as for a stop without an answer.
+  "rook-ceph-mon-pdb": 90_000,
+};
 
 /**
  * How much more of what, with the milliseconds that it may end later as `delayMs`. `reads` are
  * those of the workload without a fault: a small workload may cost only a part of the reads in the
- * table. `hasClosedBudget`: the run has closed and opened the OSDs' budget once more.
+ * table. `closedBudgets`: those that the run has closed and opened once more.
  */
 export function allowed(
   fault: AnyFault,
   { onlyCephTells }: Pick<Workload, "onlyCephTells">,
-  { reads, hasClosedBudget }: { readonly reads: number; readonly hasClosedBudget: boolean },
+  { reads, closedBudgets }: { readonly reads: number; readonly closedBudgets: readonly string[] },
 ): Readonly<Record<string, number>> {
   const {
     why: _why,
@@ -162,7 +165,7 @@ export function allowed(
     ...efforts
   } = allowances[kindOfFault(fault)];
   const share = Math.min(1, (readsOfAnyWorkload + reads) / again.reads);
-  const lateMs = Math.max(moreDelayMs, hasClosedBudget ? closedBudgetMs : 0);
+  const lateMs = Math.max(moreDelayMs, ...closedBudgets.map((name) => closedBudgetMs[name] ?? 0));
   return {
     ...efforts,
     reads: Math.ceil(efforts.reads * share),

@@ -4,7 +4,7 @@ import {
   kindOfFault,
   nameOfFault,
 } from "../../src/library/crashtest/index.ts";
-import { allowances, allowed } from "./allowances.ts";
+import { allowances, allowed, closedBudgetMs } from "./allowances.ts";
 import type { Golden } from "./golden.ts";
 import { expectedUnder } from "./otherwise.ts";
 import type { Outcome } from "./run-plan.ts";
@@ -162,8 +162,8 @@ export function excessOf(golden: Golden, outcome: Outcome): Readonly<Record<stri
   ]) as Record<string, number>;
 }
 
-const writesOfOsdBudget = ({ efforts }: Tally) =>
-  sumOf(new Map([...efforts.requests].filter(([what]) => what.endsWith("Budget rook-ceph-osd"))));
+const writesOfBudget = (name: string, { efforts }: Tally) =>
+  sumOf(new Map([...efforts.requests].filter(([what]) => what.endsWith(`Budget ${name}`))));
 
 function boundDifferences(
   workload: Workload,
@@ -173,7 +173,9 @@ function boundDifferences(
 ): string[] {
   const limits = allowed(fault, workload, {
     reads: sumOf(golden.tally.efforts.reads),
-    hasClosedBudget: writesOfOsdBudget(outcome.tally) > writesOfOsdBudget(golden.tally) + 1,
+    closedBudgets: Object.keys(closedBudgetMs).filter(
+      (name) => writesOfBudget(name, outcome.tally) > writesOfBudget(name, golden.tally) + 1,
+    ),
   });
   return Object.entries(excessOf(golden, outcome)).flatMap(([what, more]) =>
     more > (limits[what] ?? 0)

@@ -188,6 +188,18 @@ describe("the mons and mgrs get an edit", () => {
     await expectEditToGoOn(world);
   });
 
+  test("that had begun when a disk died, although its OSD has got that edit since", async () => {
+    const world = await createSettledWorld({ nodes: 4, devices });
+    await world.clock.advance(3_600_000);
+    await edit(world, withTier("tier-1"));
+    await runFor(world, 2, 2);
+    await killDisk(world, "3");
+
+    await runFor(world, 900, 20);
+
+    expect(await daemonsWith(world, "tier-1")).toHaveLength(9);
+  });
+
   test("beside a node that has died during the change of its OSD", async () => {
     const world = await createSettledWorld({ nodes: 4, devices: { node4: ["sdb"] } });
     await edit(world, { annotations: { osd: { team: "good-team" } } });

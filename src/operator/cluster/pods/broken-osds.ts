@@ -12,5 +12,5 @@ export function brokenOsds(world: World, { live }: Act): Promise<BrokenOsd[]> {
     const id = find(found)?.id;
     return id === undefined ? [] : { daemon: `osd.${id}`, found };
   });
-  return brokenAmong(live, osds, world);
+  return brokenAmong(live, osds, world, world.cluster);
 }

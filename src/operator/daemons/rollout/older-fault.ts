@@ -1,7 +1,7 @@
-import type { Deployment, KubeReader, Stored } from "../../../library/kube/index.ts";
+import type { Deployment, KubeObject, KubeReader, Stored } from "../../../library/kube/index.ts";
 import { availabilitySince, stateOf } from "../daemon-state.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
-import { creationFailure, presentPods } from "../pod/pods.ts";
+import { creationFailure, presentPods, timeOf } from "../pod/pods.ts";
 import type { BrokenOsd } from "./hold.ts";
 import {
   causeOf,
@@ -73,21 +73,33 @@ export async function absencesOf(
 /**
  * The OSDs that a change has certainly taken down, and that get a further edit before the mons and
  * mgrs. A single OSD may have a dead disk, so it counts only if no other has survived its change.
+ * Nor does it count if the last edit of `cluster` is older than its outage: an OSD whose disk dies
+ * gets that edit ahead of the mons, and no other OSD can try the edit until the mons have it.
  */
 export async function brokenAmong(
   live: Pick<KubeReader, "list">,
   osds: readonly DeployedDaemon[],
   seen: Seen,
+  cluster: KubeObject,
 ): Promise<BrokenOsd[]> {
   const { away, serving } = await outagesOf(live, osds, seen);
   const down = away.flatMap(({ daemon, found, state, cause }) => {
     if (state.awaySince === undefined || lacksPlace(found, seen)) return [];
     if (cause.type !== "latestChange" && cause.type !== "earlierChange") return [];
-    return [{ daemon, isStarting: state.type === "starting", changedAt: cause.changedAt }];
+    const isStarting = state.type === "starting";
+    const hasNoFurtherEdit = !isStarting && (editedAt(cluster) ?? seen.now) < state.awaySince;
+    const mayHaveDeadDisk = hasNoFurtherEdit || hasSurvivor(serving, cause.changedAt);
+    return [{ daemon, isStarting, mayHaveDeadDisk }];
   });
-  return down.filter(
-    ({ changedAt }) => down.length >= mostLost || !hasSurvivor(serving, changedAt),
-  );
+  return down.filter(({ mayHaveDeadDisk }) => down.length >= mostLost || !mayHaveDeadDisk);
+}
+
+/** When the spec was last edited, at the latest, in milliseconds since 1970; undefined if unknown. */
+function editedAt({ metadata: { managedFields = [] } }: KubeObject): number | undefined {
+  const times = managedFields
+    .filter(({ fieldsV1 }) => fieldsV1?.["f:spec"] !== undefined)
+    .flatMap(({ time }) => timeOf(time) ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** Whether it lacks a node, room on its node, or quota. An edit of other daemons may free the last two. */

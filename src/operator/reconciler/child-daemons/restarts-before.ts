@@ -106,7 +106,7 @@ export async function restartsBefore(
     const { type, daemon } = going;
     if (isBehind(failed, going)) return { cause: "failed", type, daemon: failed.daemon };
     const osds = type === "osd" ? [] : all.filter((each) => each.type === "osd");
-    const brokenOsds = () => brokenAmong(deps.live, osds, seen);
+    const brokenOsds = () => brokenAmong(deps.live, osds, seen, cluster);
     const obstacle = await obstacleOf(going, types[turnOf(type)], { world, act: deps, brokenOsds });
     if (obstacle?.type === "held" && obstacle.held.why.type === "brokenOsd")
       return { cause: "failed", type, daemon: obstacle.held.why.daemon };

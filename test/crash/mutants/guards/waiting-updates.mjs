@@ -97,7 +97,13 @@ export const mutants = [
     ["halted-paused-daemon-is-changed", "a paused one", "state.isPaused !== true &&", ""],
   ]),
   ...inFile(`${engine}/older-fault.ts`, `${broken}.test.ts`, [
-    ["dead-disk-holds-the-mons", "soon after a change", "!hasSurvivor(serving, changedAt)", "true"],
+    [
+      "dead-disk-holds-the-mons",
+      "soon after a change",
+      " || hasSurvivor(serving, cause.changedAt)",
+      "",
+    ],
+    ["dead-disk-holds-a-begun-edit", "had begun", "= hasNoFurtherEdit || ", "= "],
     ["dead-node-holds-the-mons", "node that has died", " || hasLostNode(found, seen)", ""],
     ["quota-holds-its-remedy", "frees the quota", " || creationFailure(found) !== undefined", ""],
     ["full-node-holds-its-remedy", "makes room", "isUnschedulable || ", ""],

@@ -357,6 +357,17 @@ describe("an election, in which Ceph is silent,", () => {
     expect((await lookAt(world)).state).toBe("fault");
   });
 
+  test("does not hide such a failover if the operator gets no answer either", async () => {
+    const world = await silentAfter(4, async (failing) => {
+      const metadata = { annotations: { [powerAnnotation]: "no-peers" } };
+      await failing.kube.mergePatch(Node, { name: "node3" }, { metadata });
+      await runFor(failing, 600, 300);
+    });
+    await world.reconcile(keyOf(namespace));
+
+    expect(screen(await lookAt(world))).toMatch(alarm);
+  });
+
   test("is progress during a mon's replacement, until the operator gets no answer either", async () => {
     const metadata = { annotations: { "mon.rook.io/replace": "yes-really-replace-mon-a" } };
     const world = await silentAfter(4, ({ kube }) =>

@@ -14,7 +14,7 @@ import { withDefaults } from "../../operator/api/ceph-cluster/defaults.ts";
 import { knowsAes256k, parseCephVersion } from "../../operator/ceph/ceph-version.ts";
 import { daemonIndex } from "../../operator/ceph/daemon-letters.ts";
 import { apps, closureOf } from "../../operator/cluster/for-commands.ts";
-import { stateOf } from "../../operator/daemons/daemon-state.ts";
+import { isStopped, stateOf } from "../../operator/daemons/daemon-state.ts";
 import { generationOf, keyRecordOf } from "../../operator/daemons/key-record.ts";
 import { appOf } from "../../operator/daemons/labels.ts";
 import { belongingTo, labelled, withHostname } from "../../operator/daemons/lookups.ts";
@@ -309,10 +309,14 @@ export function isMonRestarting(seen: Observed): boolean {
  */
 export function hasJustAnswered({ cluster, deployments, now }: Observed): boolean {
   const ready = cluster?.status?.conditions?.find(({ type }) => type === "Ready");
+  const mons = labelled(deployments, "app", apps.mon);
+  // a failover also writes the mons' Deployments, but it follows a fault
+  const mayFailOver =
+    mons.length > withDefaults(cluster?.spec ?? {}).mon.count || mons.some(isStopped);
   return [
     timeOf(ready?.lastTransitionTime),
     timeOf(cluster?.status?.ceph?.lastChanged),
-    ...labelled(deployments, "app", apps.mon).map(appliedAt),
+    ...(mayFailOver ? [] : mons.map(appliedAt)),
   ].some((at = 0) => now - at < silenceMs);
 }
 

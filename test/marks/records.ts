@@ -63,6 +63,14 @@ export const records: readonly RecordMark[] = [
       "The operator uses the age of the daemon's Pod and ReplicaSets to decide whether a change stopped the daemon. It treats waiting periods that begin with the last change as finished. An example is the hour before a dead OSD is removed.",
   },
   {
+    place: "other",
+    keys: ["managedFields[].time"],
+    on: "the CephCluster, in the entries for its spec, which the API server writes",
+    is: "progress",
+    says: "when the spec was last edited. If a single OSD has failed after a change, the mons and mgrs wait for that OSD only if the spec was edited again after the failure",
+    ifLost: "The operator assumes that the spec was edited after the failure.",
+  },
+  {
     place: "key of a Secret",
     keys: ["mon_joining"],
     on: "the Secret `rook-ceph-config`",

@@ -217,7 +217,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Create the static PV": "test/e2e/csi/shares-and-groups.test.ts",
     "Verify the new PVC": "test/e2e/csi/shares-and-groups.test.ts",
     "Delete the second PVC": "test/e2e/csi/shares-and-groups.test.ts",
-    "Delete the first PVC": "test/e2e/csi/shares-and-groups.test.ts",
+    "Delete the original PVC": "test/e2e/csi/shares-and-groups.test.ts",
   },
   "docs/volumes/snapshots.md": {
     "Enable snapshots": "test/e2e/csi/quick-start.test.ts",

@@ -220,11 +220,11 @@ describe("a PVC that is shared with a second namespace", () => {
     expect(await rowsOf("both")).toEqual([first]);
   });
 
-  test("keeps its files when the first PVC is deleted, and then its PersistentVolume", async () => {
+  test("keeps its files when the original PVC is deleted, and then its PersistentVolume", async () => {
     await share("kept");
     await inReader("kept", "echo kept >/data/file; sync");
 
-    await followShare("Delete the first PVC", undefined, namesFor("kept"));
+    await followShare("Delete the original PVC", undefined, namesFor("kept"));
 
     const [first, second] = await eventually("the first volume is released", async () => {
       const rows = await rowsOf("kept");
@@ -240,7 +240,7 @@ describe("a PVC that is shared with a second namespace", () => {
     ).toContain(`name: ${first?.persistentVolume}`);
   });
 
-  test("loses its files with the first PVC if the step with Retain was left out", async () => {
+  test("loses its files with the original PVC if the step with Retain was left out", async () => {
     await share("lost", [0]);
     await inReader("lost", "echo lost >/data/file; sync; cat /data/file");
 

@@ -44,7 +44,7 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
   claimServed:
     "The PVCs of these volumes have other PersistentVolumes. To read one, give it a new PVC with --claim VOLUME=NAMESPACE/NAME:",
   staticOnly:
-    "Static PersistentVolumes use these subvolumes, but the PersistentVolumes of their first PVCs are gone. If a first PVC needs its volume back, name it with --claim VOLUME=NAMESPACE/NAME:",
+    "Static PersistentVolumes use these subvolumes, but the PersistentVolumes of their original PVCs are gone. If an original PVC needs its volume back, name it with --claim VOLUME=NAMESPACE/NAME:",
   nameTaken:
     "Other PersistentVolumes have the names of these volumes. If nothing uses one, set it to Retain and delete it:",
   beingProvisioned: "The driver is still creating these volumes:",

@@ -27,7 +27,7 @@ export const probeEntries = {
   },
   ClocksDiffer: {
     meaning:
-      "The clock of a node differs from the clocks of most mons. On a node with a mon, a difference of more than 50 ms is a warning, and 2 s or more is a fault. On other nodes, more than 2 s is a warning.",
+      "The clock of a node differs from the clocks of most other nodes. A node with a mon is compared with the other mons. On such a node, a difference of more than 50 ms is a warning, and 2 s or more is a fault. On other nodes, more than 2 s is a warning.",
     remedy: "Configure all nodes to use the same time servers.",
   },
   OpenFilesLimit: {

@@ -146,7 +146,7 @@ export const commonEvents = {
   SettingRemoved: {
     type: "Warning",
     meaning:
-      "the operator removes a quota or a timer option from Ceph, because the spec does not contain it. The message shows the removed value",
+      "the operator removes a setting from Ceph. Either it is a quota that the spec does not contain, or it is a timer that the operator has set by default and that no longer suits the cluster. The message shows the removed value",
     helps: "if you need the setting, add it to the spec",
   },
   ChangeUndone: {

@@ -268,7 +268,7 @@ export function renderProblem(problem: ToldProblem, now: number, page: Page): st
       row(index === 0 ? "Effects" : "", clean(text), page, "dim", "- "),
     ),
     ...labelled(
-      "Claims",
+      "PVCs",
       claims.length === 0 ? [] : [height === undefined ? claims.join(", ") : sayObjects(claims)],
     ),
     ...steps,

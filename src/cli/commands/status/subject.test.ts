@@ -79,7 +79,7 @@ Client    broken  a client on node node3 still has image images/csi-vol-1 open
 FAULT     Pod shop/app-0 cannot mount its volume, because a client on node node3
           still has image images/csi-vol-1 open, for 10 min [ImageInUse]
           rbd image images/csi-vol-1 is still being used
-Claims    shop/db
+PVCs      shop/db
 Remedy    end that client: unmount and unmap the image there, or reboot that
           machine. To see it:
             jackdaw tools rbd status images/csi-vol-1

@@ -216,7 +216,7 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Mount an existing directory": "test/e2e/csi/shares-and-groups.test.ts",
     "Create the static PV": "test/e2e/csi/shares-and-groups.test.ts",
     "Verify the new PVC": "test/e2e/csi/shares-and-groups.test.ts",
-    "Delete the second PVC": "test/e2e/csi/shares-and-groups.test.ts",
+    "Delete the static PV and its PVC": "test/e2e/csi/shares-and-groups.test.ts",
     "Delete the original PVC": "test/e2e/csi/shares-and-groups.test.ts",
   },
   "docs/volumes/snapshots.md": {

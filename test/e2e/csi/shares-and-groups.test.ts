@@ -214,7 +214,7 @@ describe("a PVC that is shared with a second namespace", () => {
     process.stdout.write(await reader.do("jackdaw volumes; jackdaw status || true"));
 
     // the PersistentVolume is deleted only when the node has unmounted it beside the first one
-    await followShare("Delete the second PVC", undefined, namesFor("both"));
+    await followShare("Delete the static PV and its PVC", undefined, namesFor("both"));
 
     expect(await inApp("cat /both/first /both/second")).toBe("first\nsecond\n");
     expect(await rowsOf("both")).toEqual([first]);
@@ -252,7 +252,7 @@ describe("a PVC that is shared with a second namespace", () => {
     };
     await eventually("the file is deleted", isLost, slowly);
     expect(await kubectl(["get", "-n", "team-b", "pvc", "lost"])).toContain("Bound");
-    await followShare("Delete the second PVC", undefined, namesFor("lost"));
+    await followShare("Delete the static PV and its PVC", undefined, namesFor("lost"));
   });
 });
 
@@ -270,7 +270,7 @@ describe("an existing directory", () => {
   test("is mounted read-only with ReadOnlyMany, after its first PersistentVolume was deleted", async () => {
     await mountDirectory("top", "/");
     await inReader("top", "mkdir -p /data/media/films; echo film >/data/media/films/file; sync");
-    await followShare("Delete the second PVC", undefined, namesFor("top"));
+    await followShare("Delete the static PV and its PVC", undefined, namesFor("top"));
 
     await mountDirectory("films", "/media/films", { ReadWriteMany: "ReadOnlyMany" });
 

@@ -157,9 +157,10 @@ describe("on a node of Proxmox", () => {
       input: await onNode("cat external.yaml"),
     });
 
+    // The demo's operator cannot reach this Ceph, so there is a change to plan: exit code 2.
     const plan = await onNode(
       `${jackdaw} plan --kubeconfig ${kubeconfig} --watch-namespace rook-ceph-external \\
-         --ceph-transport librados --details`,
+         --ceph-transport librados --details || [ $? = 2 ]`,
     );
 
     expect(plan).toContain("rook-ceph-external is Ready: Cluster connected successfully");

@@ -56,6 +56,12 @@ export const repeatable: readonly {
     why: "the policy lists the topics that exist, and a fault may delay one of two topics that change together",
   },
   {
+    what: /^ceph iam user policy set .*\["sns:Publish"\],"Resource":"\*"/,
+    faults: /^write:stale/,
+    times: 1,
+    why: "an older view still has the deleted topics of the claim's own namespace, so the policy lists them again until the view is new",
+  },
+  {
     what: /^ceph osd require-osd-release /,
     faults: /^twoOperators$/,
     times: 1,

@@ -17,7 +17,7 @@ import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { editObject, removeObject, setClusterSpec, withMetadata } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
-import { bothRotate } from "./rotation.ts";
+import { bothRotate, daemonCommits } from "./rotation.ts";
 
 const { namespace } = clusterKey;
 
@@ -95,6 +95,7 @@ export const osdFormWorkloads: readonly Workload[] = [
     nodes: 1,
     disks: () => "sdb nvme0n1",
     mayDiffer: bothRotate,
+    mayLack: daemonCommits,
     underFaults: {
       only: [
         "write:kill",
@@ -177,6 +178,11 @@ export const osdFormWorkloads: readonly Workload[] = [
       request("replace")(world);
     },
     ...ceph,
+    mayDiffer: {
+      what: /^Job .*\.env\[FORMER_NAMES\]\.value$/,
+      under: /^write:stale/,
+      why: "a Job gets the disks' names when it is created, and an older view lacks the new OSD; the Job after the next boot gets that name too",
+    },
     wants: running([0, 1], ({ id, device }) => id === 0 || device === "/dev/sdd"),
   },
   {

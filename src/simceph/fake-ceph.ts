@@ -400,7 +400,8 @@ function ownDoors(
         command,
         input: JSON.stringify({
           crush_device_class: deviceClass,
-          ...(hasLockbox && { dmcrypt_key: "passphrase" }),
+          // the crash plans search messages for this value, so it must not be a word
+          ...(hasLockbox && { dmcrypt_key: "k3y-0f-th3-d1sk" }),
         }),
         now: clock.now(),
         random,

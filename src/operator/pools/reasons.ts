@@ -61,7 +61,7 @@ export const poolReasons = {
     meaning:
       "the operator is changing the pool's `size` or `min_size` in steps, and the pool remains available. The steps are necessary because Ceph stops a placement group that has fewer replicas than `min_size`",
     helps:
-      "wait for the backfill. If you have begun to drain a node, end the drain. If the backfill makes no progress, run `jackdaw status`",
+      "wait for the backfill. If you have drained a node, finish your work on that node, and uncordon it. If the backfill makes no progress, run `jackdaw status`",
   },
   ...healthReasons,
   PoolDeletionRefused: {

@@ -140,11 +140,13 @@ describe.each([
     expect(await changed(world, type)).toBe(0);
   });
 
-  test("no eviction follows the stop, until the daemon is back", async () => {
+  // by the second stop, the budget has been closed for longer than a request can be under way
+  test.each([1, 2])("no eviction follows stop %i, until the daemon is back", async (stops) => {
     const world = await settled();
     await edit(world, type);
+    await run(world, { passes: stops - 1, everyMs: 100_000 });
     await world.reconcile(request);
-    expect(await changed(world, type)).toBe(1);
+    expect(await changed(world, type)).toBe(stops);
 
     const evictions: boolean[] = [];
     for (const ms of [0, 0, 5, 5, 20, 100, 500, 1000, 1000]) {

@@ -248,13 +248,15 @@ export const mutants = [
       "true",
     ],
   ]),
-  ...inFile(`${claims}/remove.ts`, `${claims}/claim.test.ts`, [
+  ...inFile(`${claims}/purge-request.ts`, `${claims}/claim.test.ts`, [
     [
       "rgw-claim-deletes-a-retained-bucket",
       "sets its ObjectBucket to Retain",
-      'source.reclaimPolicy === "Delete"',
-      "true",
+      'source.reclaimPolicy !== "Delete"',
+      "false",
     ],
+  ]),
+  ...inFile(`${claims}/remove.ts`, `${claims}/claim.test.ts`, [
     [
       "rgw-claim-removes-an-owner",
       "sets its ObjectBucket to Retain",

@@ -95,8 +95,8 @@ export const mutants = [
     file: "src/operator/reconciler/pass/guarded.ts",
     find: "const trustedMs = 2000;",
     put: "const trustedMs = 600_000;",
-    workload: "delete-filesystem-in-the-pause",
-    plan: "write:pause",
+    test: "src/operator/reconciler/pass/guarded.test.ts",
+    named: "after a pause",
   },
   {
     name: "applies-the-identity",

@@ -524,14 +524,19 @@ describe("a bound claim", () => {
     ]);
   });
 
-  test("keeps its bucket if its StorageClass was created again with Retain", async () => {
-    const { create, remove, kube, bucket } = await createScene();
-    await create(Claim, "apps/one", photos("deleted"));
-    await kube.delete(StorageClass, { name: "deleted" });
-    await kube.create(StorageClass, bucketClass("deleted", "Retain"));
+  // the purge of a bucketOwner's bucket begins in the pass that copies Retain into the ObjectBucket
+  test.each([{}, { bucketOwner: "cy" }])(
+    "keeps its bucket if its StorageClass was created again with Retain: %j",
+    async (config) => {
+      const { create, remove, kube, bucket } = await createScene();
+      await create(User, "cy", { store: "my-store" });
+      expect(await create(Claim, "apps/one", photos("deleted", config))).toBe(ready);
+      await kube.delete(StorageClass, { name: "deleted" });
+      await kube.create(StorageClass, bucketClass("deleted", "Retain"));
 
-    expect([await remove(Claim, "apps/one"), bucket()?.bucket]).toEqual(["gone", "photos"]);
-  });
+      expect([await remove(Claim, "apps/one"), bucket()?.bucket]).toEqual(["gone", "photos"]);
+    },
+  );
 
   test("leaves the keys of its bucketOwner, whose object waits for the bucket", async () => {
     const { create, remove, holder, data } = await createScene();

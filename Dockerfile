@@ -1,6 +1,6 @@
 # The operator's image: Ceph's own, for librados and the command line tools, with Node and the bundled operator on top.
 # It uses no feature of BuildKit, because some distributions ship Docker without it.
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 COPY tools/node tools/node
@@ -10,15 +10,16 @@ COPY . .
 ARG JACKDAW_COMMIT
 # not `npm run build`, which takes the Node in node_modules: the SBOM must name the Node that the image gets
 RUN node tools/build.mjs --image && rm -f dist/*.map dist/chunks/*.map \
- && mkdir -p /koffi/build/koffi \
- && cp node_modules/koffi/package.json node_modules/koffi/index.js /koffi/ \
- && cp -r "node_modules/koffi/build/koffi/linux_$(node -p process.arch)" /koffi/build/koffi/ \
+ && mkdir dist/node_modules && cp -r node_modules/koffi node_modules/@koromix dist/node_modules/ \
+ && cp -L /usr/lib/*-linux-gnu/libatomic.so.1 / \
  && chmod 755 image/rook image/toolbox.sh
 
 FROM quay.io/ceph/ceph:v20.2.5
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
+# Node needs libatomic, which Ceph's image may lack
+COPY --from=build /libatomic.so.1 /usr/local/lib/
+RUN echo /usr/local/lib >/etc/ld.so.conf.d/node.conf && ldconfig
 COPY --from=build /src/image/rook /src/image/toolbox.sh /usr/local/bin/
-COPY --from=build /koffi /app/node_modules/koffi
 COPY --from=build /src/dist /app
 # If Ceph's image lacks compiled Python, a Pod with a read-only root would compile the same modules for each command
 RUN python3 -m compileall -q -x '/(site-packages|dist-packages|tests?)/' "$(python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')"

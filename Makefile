@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-# `npm ci` installs a newer Node, because the machine's own may be too old
+# `npm ci` installs the release of Node that the lock file pins, which the single program and the test image contain
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
@@ -25,10 +25,10 @@ help: ## lists the commands (the default)
 	@awk -F ':.*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } /^[-a-z0-9]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: install
-install: node_modules/.package-lock.json ## installs the npm packages and Node 24, if they are missing or old
+install: node_modules/.package-lock.json ## installs the npm packages and the pinned Node 26, if they are missing or old
 
 node_modules/.package-lock.json: package-lock.json package.json
-	@command -v npm >/dev/null || { echo "make install: npm is missing: install Node.js 20 or later" >&2; exit 1; }
+	@command -v npm >/dev/null || { echo "make install: npm is missing: install Node.js 26 or later" >&2; exit 1; }
 	npm ci --no-progress
 	@touch $@
 

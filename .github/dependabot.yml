@@ -6,7 +6,7 @@ updates:
     groups:
       # the other development packages are bundled into what ships, so each gets its own pull request
       tools:
-        patterns: ["@biomejs/*", "@jest/*", "@types/*", cspell, esbuild, jest, knip, "ox*", postject, puppeteer-core, typescript]
+        patterns: ["@biomejs/*", "@jest/*", "@types/*", cspell, esbuild, jest, knip, "ox*", puppeteer-core, typescript]
   - package-ecosystem: npm
     directory: /tools/site
     schedule: { interval: monthly }

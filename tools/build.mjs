@@ -57,7 +57,7 @@ async function bundle(outdir, options) {
     splitting: true,
     platform: "node",
     format: "esm",
-    target: "node22",
+    target: "node26",
     legalComments: "none",
     metafile: true,
     plugins: [httpWithoutUndici],
@@ -118,21 +118,13 @@ async function buildSingleProgram(folder) {
     define: { ...command.define, JACKDAW_SINGLE: "true", "import.meta.url": "process.execPath" },
   });
   const inFolder = (program, ...args) => execFileSync(program, args, { cwd: folder, stdio: ["ignore", "inherit", "pipe"] });
-  const program = `${folder}/jackdaw`;
-  const isMac = process.platform === "darwin";
   // The code cache saves V8 from parsing the whole script at each start. It fits only the Node that wrote it, and that Node is the one in the program.
-  const settings = { main: "main.cjs", output: "main.blob", useCodeCache: true, disableExperimentalSEAWarning: true };
+  const settings = { main: "main.cjs", output: "jackdaw", useCodeCache: true, disableExperimentalSEAWarning: true };
   await writeFile(`${folder}/main.json`, JSON.stringify(settings));
-  inFolder(process.execPath, "--experimental-sea-config", "main.json");
-  await copyFile(process.execPath, program);
-  if (isMac) inFolder("codesign", "--remove-signature", "jackdaw");
-  const { inject } = (await import("postject")).default;
-  const marks = { sentinelFuse: "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2", machoSegmentName: "NODE_SEA" };
-  // its warnings about the names of sections in Node's file are harmless
-  await inject(program, "NODE_SEA_BLOB", await readFile(`${folder}/main.blob`), marks);
+  inFolder(process.execPath, "--build-sea", "main.json");
   // macOS starts no program without a signature
-  if (isMac) inFolder("codesign", "--sign", "-", "jackdaw");
-  for (const part of ["cjs", "json", "blob"]) await rm(`${folder}/main.${part}`);
+  if (process.platform === "darwin") inFolder("codesign", "--sign", "-", "jackdaw");
+  for (const part of ["cjs", "json"]) await rm(`${folder}/main.${part}`);
   await copyFile("LICENSE", `${folder}/LICENSE`);
   await appendFile(`${folder}/licenses.txt`, `\n\nnode ${process.versions.node}\n\n${await readFile(resolve(process.execPath, "../../LICENSE"), "utf8")}`);
   // krew's names of the platforms
@@ -144,7 +136,7 @@ async function buildSingleProgram(folder) {
 /** Resolves to the folders of the packages that the library contains. */
 async function buildLibrary() {
   const subpaths = Object.keys(manifest.exports).flatMap((path) => /^\.\/(\w+)$/.exec(path)?.[1] ?? []);
-  const tooOld = `if (!Promise.withResolvers) throw new Error("jackdaw requires Node 22.21, 24.5 or later, but this is Node " + process.versions.node);`;
+  const tooOld = `if (parseInt(process.versions.node) < 26) throw new Error("jackdaw requires Node 26 or later, but this is Node " + process.versions.node);`;
   // one build for all subpaths, so that they share their classes
   const packages = await bundle("lib", {
     entryPoints: Object.fromEntries(subpaths.map((name) => [name, `src/library/${name}/public.ts`])),

@@ -239,7 +239,7 @@ jobs:
           path: files
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - name: publish the package on npm
         env:

@@ -47,7 +47,7 @@ async function order(names: readonly string[]) {
     const open = new Set(names);
     const signal = AbortSignal.timeout(120_000);
     // the API server may end a watch at any time
-    for (let from = resourceVersion; !signal.aborted; )
+    for (let from = resourceVersion; !signal.aborted;)
       for await (const event of kube.watch(Curry, { namespace, resourceVersion: from, signal })) {
         from =
           event.type === "bookmark"

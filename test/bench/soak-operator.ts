@@ -48,8 +48,7 @@ export interface Holdings {
 
 /** The process answers each with a message: `measure` with its holdings. */
 export type Order =
-  | { readonly type: "advance"; readonly to: number }
-  | { readonly type: "measure" };
+  { readonly type: "advance"; readonly to: number } | { readonly type: "measure" };
 
 const [kubeconfig, start] = process.argv.slice(2);
 const virtual = createVirtualClock(Number(start));

@@ -57,7 +57,7 @@ async function order(what: Order): Promise<unknown> {
 
 /** Both clocks advance in turns. */
 async function pass(ms: number): Promise<void> {
-  for (const end = clock.now() + ms; clock.now() < end; ) {
+  for (const end = clock.now() + ms; clock.now() < end;) {
     await clock.advance(stepMs);
     await order({ type: "advance", to: clock.now() });
   }

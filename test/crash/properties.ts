@@ -14,10 +14,10 @@ const { values, positionals } = parseArgs({
 });
 const seed = Number(values.seed ?? Date.now() % 2 ** 31);
 let judged = 0;
-const monthsProperty = fc.asyncProperty(months, async (run) => {
+const monthsProperty = fc.property(months, async (run) => {
   judged += await livesThrough(run);
 });
-const all = new Map<string, fc.IAsyncProperty<unknown>>([
+const all = new Map<string, fc.Property<unknown>>([
   ["cluster", clusterProperty],
   ...kindProperties,
   ["months", monthsProperty],
@@ -30,9 +30,22 @@ if (unknown.length > 0)
 
 let passed = 0;
 let failed = 0;
+
+function report(name: string, result: fc.RunDetails<unknown>): void {
+  passed += result.numRuns - Number(result.failed);
+  failed += Number(result.failed);
+  if (!result.failed) return;
+  process.stdout.write(
+    `${name}: ${String(result.errorInstance)}\n${JSON.stringify(result.counterexample)}\n`,
+  );
+  process.stdout.write(
+    `again: make properties ARGS="${name} --seed ${seed} --path ${result.counterexamplePath ?? ""}"\n`,
+  );
+}
+
 for (const [name, property] of all) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
-  const result = await fc.check(property, {
+  await fc.assert(property, {
     // a run of months takes seconds
     numRuns:
       name === "months" && positionals.length === 0
@@ -41,18 +54,13 @@ for (const [name, property] of all) {
     seed,
     path: values.path ?? "",
     endOnFailure: values.path !== undefined,
-    interruptAfterTimeLimit: 3_600_000,
-    markInterruptAsFailure: true,
+    // the default plugin would throw at the first property that fails
+    noDefaultPlugins: true,
+    plugins: [
+      fc.interruptAfterTimeLimit(3_600_000, { failOnInterrupt: true }),
+      () => ({ onAllRunsComplete: (result) => report(name, result) }),
+    ],
   });
-  passed += result.numRuns - Number(result.failed);
-  failed += Number(result.failed);
-  if (!result.failed) continue;
-  process.stdout.write(
-    `${name}: ${String(result.errorInstance)}\n${JSON.stringify(result.counterexample)}\n`,
-  );
-  process.stdout.write(
-    `again: make properties ARGS="${name} --seed ${seed} --path ${result.counterexamplePath ?? ""}"\n`,
-  );
 }
 if (judged > 0) process.stdout.write(`jackdaw status was judged in ${judged} states\n`);
 process.stdout.write(`seed ${seed}\n${passed} passed, ${failed} failed\n`);

@@ -2,7 +2,7 @@
 // writes the value again in each pass, and a daemon never counts as updated.
 
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isRecord } from "../../src/library/kube/apply/is-applied.ts";
 import { parseQuantity, Secret } from "../../src/library/kube/index.ts";
 import { CephCluster } from "../../src/operator/api/ceph-cluster/ceph-cluster.ts";
@@ -125,7 +125,7 @@ test("for any valid spelling of a value, the second pass writes nothing", async 
     { isCacheInSecret: true },
     { section: "class:hdd" },
   ];
-  await fc.assert(fc.asyncProperty(spellings, writesNothingAgain), {
+  await fc.assert(fc.property(spellings, writesNothingAgain), {
     examples: faultsOfReleases.map((each) => [{ ...plain, ...each }]),
     numRuns: 20,
     // each run of the tests checks the same spellings

@@ -4,9 +4,9 @@
 import { globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import type { Node } from "typescript/unstable/ast";
-import { isCallExpression, isIdentifier } from "typescript/unstable/ast/is";
-import { API, type Checker, type Type } from "typescript/unstable/sync";
+import type { Node } from "typescript/ast";
+import { isCallExpression, isIdentifier } from "typescript/ast/is";
+import { API, type Checker, type Type } from "typescript/sync";
 
 /** The functions whose first argument is printed. `check` prints both its results through `end`. */
 const printers = new Set(["formatJson", "end"]);
@@ -22,7 +22,7 @@ export function jsonKeysOf(tree: string): string[] {
   );
   const api = new API({ cwd: resolve(tree) });
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config);
+    const project = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config);
     if (project === undefined) throw new Error(`TypeScript cannot open the sources in ${tree}`);
     const { program, checker } = project;
     return files.flatMap((file) =>

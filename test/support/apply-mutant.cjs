@@ -9,14 +9,12 @@ function editsOf(edits, path) {
 /** `text` with the places changed; throws where a place is not there exactly once. */
 function applyMutant(edits, path, text) {
   return editsOf(edits, path).reduce((changed, { file, find, put }) => {
-    const pattern = file.endsWith(".ts") ? inAnyLayout(find) : new RegExp(literally(find), "g");
+    const pattern = file.endsWith(".ts") ? inAnyLayout(find) : new RegExp(RegExp.escape(find), "g");
     const places = changed.match(pattern)?.length ?? 0;
     if (places !== 1) throw new Error(`${file} has ${places} places that read ${find}`);
     return changed.replace(pattern, () => put);
   }, text);
 }
-
-const literally = (text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
 /**
  * The formatter breaks long lines: at a space, after an opening bracket, before a dot, and before a
@@ -25,10 +23,10 @@ const literally = (text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 function inAnyLayout(code) {
   const patternOf = (token) => {
     if (/^\s+$/.test(token)) return "\\s+";
-    if (/^\s*[)\]}]$/.test(token)) return `,?\\s*${literally(token.trim())}`;
-    if (/^[([{]/.test(token)) return `${literally(token.trim())}\\s*`;
-    if (/^\??\.$/.test(token)) return `\\s*${literally(token)}`;
-    return literally(token);
+    if (/^\s*[)\]}]$/.test(token)) return `,?\\s*${RegExp.escape(token.trim())}`;
+    if (/^[([{]/.test(token)) return `${RegExp.escape(token.trim())}\\s*`;
+    if (/^\??\.$/.test(token)) return `\\s*${RegExp.escape(token)}`;
+    return RegExp.escape(token);
   };
   const tokens = code.match(/[([{]\s*|\s*[)\]}]|\s+|\?\.|./g);
   return new RegExp(tokens.map(patternOf).join(""), "g");

@@ -10,7 +10,7 @@ export function bundleOptions(entry, outfile) {
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node24",
+    target: "node26",
     sourcemap: "linked",
     loader: { ".py": "text", ".sh": "text", ".txt": "text" },
     // both look for their native parts next to their own files

@@ -98,7 +98,7 @@ export const breakMons = (world: TestWorld, node: string, letters: string) =>
  * middle of a long time every thirty.
  */
 export async function live(world: TestWorld, seconds: number): Promise<void> {
-  for (let left = seconds; left > 0; ) {
+  for (let left = seconds; left > 0;) {
     const step = left < seconds && left > 90 ? 30 : 10;
     await world.reconcile(request);
     await world.clock.advance(step * 1000);

@@ -22,7 +22,7 @@ export function find({ message }: Row, said: string): Record<string, string> | u
     .split(/(<[a-z ]+>)/)
     .map((part) => {
       const name = /^<([a-z ]+)>$/.exec(part)?.[1];
-      if (name === undefined) return part.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
+      if (name === undefined) return RegExp.escape(part);
       if (name === "time" && known.has(name)) return time;
       const group = name.replaceAll(" ", "_");
       const isRepeated = known.has(name);

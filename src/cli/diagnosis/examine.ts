@@ -10,11 +10,7 @@ import { observe } from "./observe.ts";
 function remembering(reader: Pick<TextReader, "read">): Pick<TextReader, "read"> {
   const answers = new Map<string, Promise<string>>();
   return {
-    read: (path, ...rest) => {
-      const answer = answers.get(path) ?? reader.read(path, ...rest);
-      answers.set(path, answer);
-      return answer;
-    },
+    read: (path, ...rest) => answers.getOrInsertComputed(path, () => reader.read(path, ...rest)),
   };
 }
 

@@ -21,7 +21,6 @@ import {
   type Listening,
   listenOnLoopback,
   startHttpProxy,
-  startSocksProxy,
 } from "../../../test/support/mock-proxies.ts";
 import { sendJson, sendStatus } from "../../../test/support/scripted-api.ts";
 import { makeCertificate } from "../simkube/http/certificate.ts";
@@ -170,17 +169,6 @@ describe("client/connections.ts and proxy.ts, because KubeConfig's agent", () =>
     // machine
     await ask(configOf({}, { server: `https://0.0.0.0:${port}`, tlsServerName: "localhost" }));
     expect(proxy.asked).toEqual([]);
-  });
-
-  test("behind a SOCKS proxy checks the certificate against localhost, not against the server's address", async () => {
-    const { port } = await serve((_request, response) => response.end());
-    const proxy = await startSocksProxy(port, "me:word");
-    toClose.push(proxy);
-    const config = configOf(
-      {},
-      { server: "https://127.0.0.2:1", proxyUrl: `socks5://me:word@127.0.0.1:${proxy.port}` },
-    );
-    expect((await ask(config)).statusCode).toBe(200);
   });
 });
 

@@ -210,7 +210,7 @@ function seatsOf(facts: SpaceFacts, layouts: readonly Layout[]): Map<Disk, Seat[
           const share = shareOf(spread, domain, disk);
           const bytes = (allBytes / layout.size) * share;
           const seat = { layout, spread, domain, bytes, pgBytes, pgs: allPgs * share };
-          expected.set(disk, [...(expected.get(disk) ?? []), seat]);
+          expected.getOrInsert(disk, []).push(seat);
         }
   }
   const scaled = [...expected].map(([disk, seats]): [Disk, Seat[]] => {

@@ -14,10 +14,7 @@ export function onceFor<From extends object, Derived>(
   derive: (from: From) => Derived,
 ): (from: From) => Derived {
   const known = new WeakMap<From, Derived>();
-  return (from) => {
-    if (!known.has(from)) known.set(from, derive(from));
-    return known.get(from) as Derived;
-  };
+  return (from) => known.getOrInsertComputed(from, derive);
 }
 
 /** Returns a function that finds the items of a list that have a key. */

@@ -85,7 +85,7 @@ export function usedOsds({ clusterOf }: OsdMaker, fsid: string): Map<string, num
 
 /** Ceph's id for an OSD: the next one if the remaining user of a removed OSD blocks the lowest. */
 function idFor(uuid: string, osdNew: OsdMaker["osdNew"], options: OsdOptions): number {
-  for (let id: number | undefined; ; ) {
+  for (let id: number | undefined; ;) {
     try {
       return osdNew(uuid, { ...options, ...(id === undefined ? {} : { id }) });
     } catch (error) {

@@ -59,7 +59,7 @@ export function assignRanks(state: SimState, now: number): void {
     standBy(state, mds);
   }
   // the mons look again after each change of the map
-  for (let seen = 0; seen !== fsMap.epoch; ) {
+  for (let seen = 0; seen !== fsMap.epoch;) {
     seen = fsMap.epoch;
     assignOnce(state, now);
   }

@@ -169,7 +169,7 @@ function sayOf(world: CrashWorld): string {
 }
 
 /** Edits of a CephCluster, and losses of its Pods, nodes and disks. */
-export const clusterProperty = fc.asyncProperty(
+export const clusterProperty = fc.property(
   fc.boolean(),
   fc.array(deed, { minLength: 1, maxLength: 12 }),
   comesToRest,

@@ -213,13 +213,13 @@ function rowOf(
     .map(([row, actor, pauseMs]) => row.map((act): Deed => [act, actor, pauseMs]));
 }
 
-function propertyOf(family: Family): fc.IAsyncProperty<unknown> {
+function propertyOf(family: Family): fc.Property<unknown> {
   const singles = (Object.keys(commonActs) as Deed[0][]).map((act) => [act]);
   const common = rowOf(singles, family.actors);
   const claims = family.actors.filter(({ kind }) => kind.kind === ObjectBucketClaim.kind);
   const row = claims.length === 0 ? common : fc.oneof(common, rowOf(rowsOfClaims, claims));
   let beginning: Promise<CrashWorldState> | undefined;
-  return fc.asyncProperty(
+  return fc.property(
     fc.boolean(),
     fc.array(row, { minLength: 1, maxLength: 16, size: "max" }),
     async (hasData, rows) => {
@@ -231,7 +231,7 @@ function propertyOf(family: Family): fc.IAsyncProperty<unknown> {
         ...rows.flat(),
       ]);
     },
-  ) as fc.IAsyncProperty<unknown>;
+  ) as fc.Property<unknown>;
 }
 
 /**

@@ -35,23 +35,19 @@ async function buildah(...args: string[]): Promise<string> {
 const npmSetting = async (name: string) => (await run("npm", ["config", "get", name])).trim();
 
 /**
- * Tags the test cluster's Ceph image as the Dockerfile's, and the same with this machine's Node and
- * npm as its image of Node.
+ * Makes the Dockerfile's two images from the test cluster's Ceph image: one with this machine's Node
+ * and npm, and one without libatomic, which Node needs.
  */
 async function makeStandIns(): Promise<void> {
   const [node = "", ceph = ""] =
     (await readFile(join(top, "Dockerfile"), "utf8")).match(/(?<=^FROM )\S+/gm) ?? [];
   const npm = dirname(dirname(await realpath((await run("which", ["npm"])).trim())));
-  await buildah(
-    "tag",
-    await buildah(
-      "pull",
-      "--quiet",
-      `docker-archive:${join(testCluster.state, "images/ceph-sid.tar")}`,
-    ),
-    ceph,
-  );
-  const container = await buildah("from", "--pull-never", ceph);
+  const archive = `docker-archive:${join(testCluster.state, "images/ceph-sid.tar")}`;
+  const debian = await buildah("pull", "--quiet", archive);
+  const bare = await buildah("from", "--pull-never", debian);
+  await buildah("run", bare, "--", "sh", "-ec", "rm /usr/lib/*-linux-gnu/libatomic.so.*; ldconfig");
+  await buildah("commit", "--quiet", "--rm", bare, ceph);
+  const container = await buildah("from", "--pull-never", debian);
   const copy =
     'cp "$0" "$2/bin/node" && cp -r "$1" "$2/lib/npm" && ln -s ../lib/npm/bin/npm-cli.js "$2/bin/npm"';
   await run("sh", [
@@ -96,16 +92,16 @@ afterAll(() =>
 
 test("the image has the bundle and koffi for one platform, and neither source maps nor other packages", async () => {
   const container = await buildah("from", "--pull-never", image);
-  const files = (
-    await buildah("run", container, "--", "find", "/app", "-type", "f", "!", "-name", "*.mjs")
-  ).split("\n");
+  const list =
+    "cd /app; find . -path ./node_modules -prune -o -type f ! -name '*.mjs' -print; ls -d node_modules/* node_modules/@*/*";
+  const files = (await buildah("run", container, "--", "sh", "-ec", list)).split("\n");
 
   expect(files.sort()).toEqual([
-    "/app/licenses.txt",
-    "/app/node_modules/koffi/build/koffi/linux_x64/koffi.node",
-    "/app/node_modules/koffi/index.js",
-    "/app/node_modules/koffi/package.json",
-    "/app/sbom.cdx.json",
+    "./licenses.txt",
+    "./sbom.cdx.json",
+    "node_modules/@koromix",
+    "node_modules/@koromix/koffi-linux-x64",
+    "node_modules/koffi",
   ]);
   const sbom = await buildah("run", container, "--", "cat", "/app/sbom.cdx.json");
   for (const purl of ["pkg:npm/koffi@", "pkg:npm/aws4@", "pkg:generic/node@", "pkg:oci/ceph?"])
@@ -115,16 +111,16 @@ test("the image has the bundle and koffi for one platform, and neither source ma
   );
 });
 
-test("the build fails with the koffi of another architecture", async () => {
+test("the build fails without the koffi of its architecture", async () => {
   const dockerfile = await readFile(join(top, "Dockerfile"), "utf8");
-  const wrongKoffi = "COPY linux_arm64 /app/node_modules/koffi/build/koffi/linux_x64";
+  const withoutKoffi = "USER 0\nRUN rm -r /app/node_modules/@koromix/koffi-linux-x64";
   const lastSteps = dockerfile.slice(dockerfile.indexOf("\nUSER "));
   const file = join(folder, "Dockerfile");
-  await writeFile(file, `FROM ${image}\n${wrongKoffi}${lastSteps}`);
+  await writeFile(file, `FROM ${image}\n${withoutKoffi}${lastSteps}`);
 
   await expect(
-    buildah("build", "--pull-never", "--file", file, join(top, "node_modules/koffi/build/koffi")),
-  ).rejects.toThrow(/koffi\.node/);
+    buildah("build", "--pull-never", "--file", file, join(top, "image")),
+  ).rejects.toThrow(/native Koffi module/);
 });
 
 describe("in a cluster", () => {

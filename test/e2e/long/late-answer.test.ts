@@ -13,9 +13,7 @@ beforeAll(async () => {
     join(top, "test/e2e/support/ask-frozen-mgr.ts"),
     join(top, program),
   ]);
-  const koffi = ["package.json", "index.js", "build/koffi/linux_x64"].map(
-    (part) => `node_modules/koffi/${part}`,
-  );
+  const koffi = ["node_modules/koffi", "node_modules/@koromix"];
   archive = await runBytes("tar", ["-cf", "-", "-C", top, program, node, ...koffi]);
 });
 

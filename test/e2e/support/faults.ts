@@ -54,7 +54,7 @@ export function planFaults(seed: string, minutes: number): PlannedFault[] {
     createHash("sha256").update(`${seed} ${drawn++}`).digest().readUInt32BE() / 2 ** 32;
   const between = (least: number, most: number) => Math.round(least + draw() * (most - least));
   const plan: PlannedFault[] = [];
-  for (let left = minutes * 60; left > 0; ) {
+  for (let left = minutes * 60; left > 0;) {
     const isFirstRound = plan.length === 0;
     for (const { fault } of faults
       .map((each) => ({ fault: each, place: draw() }))

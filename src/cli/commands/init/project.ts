@@ -8,7 +8,7 @@ import test from "./template/test.txt";
 const compilerOptions = {
   strict: true,
   module: "nodenext",
-  target: "es2024",
+  target: "es2025",
   types: ["node"],
   noEmit: true,
   allowImportingTsExtensions: true,
@@ -63,7 +63,7 @@ export function projectFiles(name: string, source: string): Record<string, strin
       "apiVersion: PROJECT.example.org/v1\nkind: Memcached\nmetadata:\n  name: sessions\nspec:\n  image: memcached:1.6.38\n",
     ),
     Dockerfile:
-      'FROM node:24-slim\nCOPY node_modules /app/node_modules\nCOPY package.json *.ts /app/\nENTRYPOINT ["node", "/app/main.ts"]\n',
+      'FROM node:26-slim\nCOPY node_modules /app/node_modules\nCOPY package.json *.ts /app/\nENTRYPOINT ["node", "/app/main.ts"]\n',
     ".gitignore": "node_modules\ndev.kubeconfig\n",
     "README.md": named(readme),
   };

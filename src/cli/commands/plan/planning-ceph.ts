@@ -9,7 +9,6 @@ import { type CephError, isCephError } from "../../../operator/ceph/ceph-error.t
 import { makeCephxKey } from "../../../operator/ceph/cephx-key.ts";
 import { isSecretArgument } from "../../../operator/ceph/describe-command.ts";
 import { isMutation } from "../../../operator/ceph/is-mutation.ts";
-import { once } from "./read-once.ts";
 
 /** What a plan shows instead of a secret. */
 export const hidden = "(secret)";
@@ -60,15 +59,13 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
     options?: CephCommandOptions,
   ): Promise<unknown> => {
     const { namespace } = identity;
-    return once(
-      answers,
+    return answers.getOrInsertComputed(
       JSON.stringify([namespace, command, options?.target ?? "mon", options?.input]),
       async () => {
         try {
-          return await once(connections, namespace, () => connector.connect(identity)).command(
-            command,
-            options,
-          );
+          return await connections
+            .getOrInsertComputed(namespace, () => connector.connect(identity))
+            .command(command, options);
         } catch (error) {
           if (isCephError(error) && error.unanswered) unanswered.push({ namespace, error });
           throw error;

@@ -14,12 +14,7 @@ import { combine, type Rates, ratesOf, wasReset, weightOf } from "./rates.ts";
 
 /** Why a volume has no figures. With `SilentClient`, it may have those of its other clients. */
 export type Gap =
-  | "NoAnswer"
-  | "NotFound"
-  | "ThroughNfs"
-  | "NotAmongBusiest"
-  | "CountersReset"
-  | "SilentClient";
+  "NoAnswer" | "NotFound" | "ThroughNfs" | "NotAmongBusiest" | "CountersReset" | "SilentClient";
 
 interface Measurement {
   readonly io: Rates | null;

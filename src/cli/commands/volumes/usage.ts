@@ -186,7 +186,7 @@ async function measureBatch(
   report: () => void,
 ): Promise<void> {
   let begun: ImageUsage | undefined;
-  for (let open = batch; open[0] !== undefined && secondsLeft() > 0; ) {
+  for (let open = batch; open[0] !== undefined && secondsLeft() > 0;) {
     const { parent: pool, group: namespace, isInTrash } = open[0];
     const answer = await measureImages(ceph, {
       pool,

@@ -1,3 +1,5 @@
+// @peculiar/x509 needs this polyfill while it loads
+import "reflect-metadata";
 import {
   createPrivateKey,
   createPublicKey,
@@ -15,9 +17,7 @@ const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as con
  * since 1970.
  */
 export function createKey(): string {
-  return generateKeyPairSync("ec", algorithm)
-    .privateKey.export({ type: "pkcs8", format: "pem" })
-    .toString();
+  return generateKeyPairSync("ec", algorithm).privateKey.export({ type: "pkcs8", format: "pem" });
 }
 
 /** What a certificate says; undefined if it cannot be read, or belongs to another key. */
@@ -60,7 +60,7 @@ export async function createRequest(key: string, dnsNames: readonly string[]): P
   // without a subject, the names must be a critical extension
   const extensions = [
     new x509.SubjectAlternativeNameExtension(
-      dnsNames.map((value) => ({ type: "dns", value })),
+      dnsNames.map((value) => ({ type: "dns" as const, value })),
       true,
     ),
   ];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ListSelection } from "../kube.ts";
 import type { KubeObject } from "../object.ts";
 import { isSelected } from "../objects/selection.ts";
@@ -78,7 +78,7 @@ describe("the store", () => {
     expect(store.remove({ name: "n" })).toEqual([]);
   });
 
-  test("After any sequence of changes, every selection finds exactly the matching objects", () => {
+  test("After any sequence of changes, every selection finds exactly the matching objects", async () => {
     const letter = fc.constantFrom("a", "b", "c");
     const meta = fc.record({
       namespace: letter,
@@ -96,7 +96,7 @@ describe("the store", () => {
       },
       { requiredKeys: [] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(act, { maxLength: 30 }),
         fc.array(selectionOf, { maxLength: 5 }),

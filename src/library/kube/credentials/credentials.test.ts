@@ -272,6 +272,8 @@ describe("a server whose certificate is from an intermediate CA", () => {
 });
 
 describe("a user", () => {
+  const idToken = `${base64("{}")}.${base64(JSON.stringify({ exp: 32_472_144_000 }))}.signature`;
+
   test("with a token file sends its newest content", async () => {
     const credentials = await load({ token: "inline", tokenFile: await write("token", "old") });
     await ways.list(credentials);
@@ -312,18 +314,21 @@ describe("a user", () => {
       "t",
     ],
     [{ token: "t", exec: { command: "./missing" } }, "t"],
-    [
-      {
-        "auth-provider": {
-          name: "gcp",
-          config: { "access-token": "provided", expiry: "2999-01-01T00:00:00Z" },
-        },
-      },
-      "provided",
-    ],
+    [{ "auth-provider": { name: "oidc", config: { "id-token": idToken } } }, idToken],
   ])("sends its credentials in case %#", async (user, token) => {
     await ways.list(await load(user));
     expect(tokens()).toEqual([token]);
+  });
+
+  test.each([
+    ["gcp", "gke-gcloud-auth-plugin"],
+    ["azure", "kubelogin"],
+  ])("is refused with the auth-provider %s, as kubectl does", async (name, plugin) => {
+    await expect(
+      load({ "auth-provider": { name, config: { "access-token": "t" } } }),
+    ).rejects.toThrow(
+      `has the auth-provider "${name}", which Kubernetes has removed: use exec with the plugin ${plugin} instead.`,
+    );
   });
 
   test("may be absent, and the cluster's CA still applies", async () => {

@@ -129,6 +129,7 @@ export async function readKubeconfig(
     cluster: `cluster "${cluster.name}" in ${ofCluster?.file}`,
     user: `user "${user.name}" in ${ofUser?.file ?? source}`,
   };
+  refuseRemovedProvider(user, where.user);
   const clusterFields = checked(clusterSchema, ofCluster?.["cluster"], where.cluster);
   return {
     config,
@@ -138,6 +139,22 @@ export async function readKubeconfig(
     clusterFields,
     userFields: checked(userSchema, ofUser?.["user"] ?? {}, where.user),
   };
+}
+
+/** The auth providers that kubectl and client-node lack, and the plugins that replace them. */
+const removedProviders: ReadonlyMap<string, string> = new Map([
+  ["gcp", "gke-gcloud-auth-plugin"],
+  ["azure", "kubelogin"],
+]);
+
+/** client-node would send the requests of such a user without credentials. */
+function refuseRemovedProvider(user: User, where: string): void {
+  const name = (user.authProvider as { name?: string } | undefined)?.name ?? "";
+  const plugin = removedProviders.get(name);
+  if (plugin !== undefined)
+    throw new ConfigurationError(
+      `The ${where} has the auth-provider "${name}", which Kubernetes has removed: use exec with the plugin ${plugin} instead.`,
+    );
 }
 
 const pathFields: readonly string[] = [

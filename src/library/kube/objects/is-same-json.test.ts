@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isSameJson } from "./is-same-json.ts";
 
 test.each<[unknown, unknown, boolean]>([
@@ -18,7 +18,7 @@ test.each<[unknown, unknown, boolean]>([
   expect([isSameJson(left, right), isSameJson(right, left)]).toEqual([expected, expected]);
 });
 
-test("agrees with a comparison of what JSON makes of both values", () => {
+test("agrees with a comparison of what JSON makes of both values", async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 2 },
@@ -29,7 +29,7 @@ test("agrees with a comparison of what JSON makes of both values", () => {
   }));
   const asJson = (each: unknown): unknown => JSON.parse(JSON.stringify(each));
 
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (left, right) => {
       expect(isSameJson(left, right)).toBe(isDeepStrictEqual(asJson(left), asJson(right)));
       expect(isSameJson(left, asJson(left))).toBe(true);

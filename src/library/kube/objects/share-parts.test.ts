@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deepFreeze } from "../cache/deep-freeze.ts";
 import { shareParts } from "./share-parts.ts";
 
@@ -19,7 +19,7 @@ describe("sharing parts with a model", () => {
     expect(shared).toEqual(pod(1));
   });
 
-  test("changes neither value, nor the order of their fields", () => {
+  test("changes neither value, nor the order of their fields", async () => {
     // few names and values, so that many parts are equal or nearly so
     const { json } = fc.letrec((tie) => ({
       json: fc.oneof(
@@ -30,7 +30,7 @@ describe("sharing parts with a model", () => {
       ),
     }));
     const text = json.map((value) => JSON.stringify(value));
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (own, other) => {
         const model: unknown = JSON.parse(other);
         expect(JSON.stringify(shareParts(JSON.parse(own), model))).toBe(own);

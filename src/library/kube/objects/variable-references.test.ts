@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { escapeReferences, expandReferences } from "./variable-references.ts";
 
 const variables = new Map([
@@ -19,10 +19,10 @@ test.each([
   expect(expandReferences(text, variables)).toBe(expanded);
 });
 
-test("an escaped text reaches the container unchanged", () => {
+test("an escaped text reaches the container unchanged", async () => {
   const texts = fc.string({ unit: fc.constantFrom("$", "(", ")", "A", "$(B)") });
 
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => expandReferences(escapeReferences(text), variables) === text),
   );
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import { createWorkQueue, type WorkQueue, type WorkQueueOptions } from "./work-queue.ts";
 
@@ -191,7 +191,7 @@ describe("a work queue", () => {
       }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         const clock = createVirtualClock();
         const queue = createWorkQueue({ clock, random: () => 0 });
         const running = new Set<string>();

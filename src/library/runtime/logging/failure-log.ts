@@ -43,7 +43,7 @@ export function createFailureLog(log: Logger, clock: Clock): FailureLog {
 
   /** Counts a failure. Returns the fields to add to its line, or undefined if it is no news. */
   const count = (cause: string, object: string, message: string, fields: LogFields) => {
-    causesOf.set(object, (causesOf.get(object) ?? new Set<string>()).add(cause));
+    causesOf.getOrInsert(object, new Set()).add(cause);
     const now = monotonicMs(clock);
     const known = failures.get(cause);
     if (known === undefined) {

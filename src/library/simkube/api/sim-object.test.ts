@@ -1,9 +1,9 @@
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { wireCopy } from "./sim-object.ts";
 
-test("wireCopy returns what JSON carries of any value", () => {
-  fc.assert(
+test("wireCopy returns what JSON carries of any value", async () => {
+  await fc.assert(
     fc.property(fc.anything({ withDate: true, withSparseArray: true, withMap: true }), (value) => {
       expect(wireCopy({ value })).toEqual(JSON.parse(JSON.stringify({ value })));
     }),

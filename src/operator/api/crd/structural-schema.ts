@@ -11,6 +11,10 @@ export function structuralSchema(type: z.ZodType): Structural {
     target: "openapi-3.0",
     io: "input",
     unrepresentable: "any",
+    // the API server refuses null for an enum even if the enum has it, so the enum must not offer it
+    override: ({ jsonSchema }) => {
+      if (jsonSchema.enum) jsonSchema.enum = jsonSchema.enum.filter((value) => value !== null);
+    },
   }) as Structural;
   return toStructural(withoutMarks(schema), "schema");
 }

@@ -6,8 +6,7 @@ import { CephError, isCephError } from "../ceph-error.ts";
  * any.
  */
 export type StopVerdict =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly why: string; readonly answer?: unknown };
+  { readonly ok: true } | { readonly ok: false; readonly why: string; readonly answer?: unknown };
 
 /** Whether an answer is a report that allows stopping. */
 export const saysOkToStop = (answer: unknown): answer is { readonly osds?: unknown } =>

@@ -16,8 +16,7 @@ export interface HttpRequest extends Pick<GatewayAccess, "url" | "certificates" 
 
 /** The gateway's answer, or why it did not answer. */
 export type HttpAnswer =
-  | { readonly status: number; readonly body: string }
-  | { readonly failure: string };
+  { readonly status: number; readonly body: string } | { readonly failure: string };
 
 /**
  * Signs the command of `askGateway` at the time `now`, sends it with `send`, and returns or throws

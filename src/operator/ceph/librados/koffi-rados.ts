@@ -1,10 +1,10 @@
 import { createRequire } from "node:module";
 import type * as koffiModule from "koffi";
-import type { KoffiFunction } from "koffi";
 import type { CephAnswer } from "../answer.ts";
 import type { Rados, RadosHandle, RadosTarget } from "./rados.ts";
 
 type Koffi = typeof koffiModule;
+type KoffiFunction = ReturnType<koffiModule.LibraryHandle["func"]>;
 
 const answers =
   "_Out_ void **outbuf, _Out_ size_t *outbuflen, _Out_ void **outs, _Out_ size_t *outslen";
@@ -129,7 +129,7 @@ function loadKoffi(): Koffi {
   }
 }
 
-function loadLibrary(koffi: Koffi, library: string): ReturnType<Koffi["load"]> {
+function loadLibrary(koffi: Koffi, library: string): koffiModule.LibraryHandle {
   try {
     return koffi.load(library);
   } catch (cause) {

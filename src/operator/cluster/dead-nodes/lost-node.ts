@@ -22,8 +22,7 @@ export interface LostNode extends Pick<World, "nodes" | "pods" | "now" | "fenceD
 
 /** The PGs that do not serve, with the rules of their pools; `unknown` if no mgr answers. */
 export type PgView =
-  | { readonly inactive: readonly StuckPg[]; readonly crush: CrushMap }
-  | "unknown";
+  { readonly inactive: readonly StuckPg[]; readonly crush: CrushMap } | "unknown";
 
 /** What Ceph knows of that node. */
 export interface CephView {

@@ -246,8 +246,8 @@ describe("interrupted after any action, in any sequence of regimes", () => {
   );
   const rows = fc.array(fc.record({ regime, cutAfter: fc.nat(8) }), { maxLength: 12 });
 
-  test("two domains are never open, and noout is the operator's only on the open one", () => {
-    fc.assert(
+  test("two domains are never open, and noout is the operator's only on the open one", async () => {
+    await fc.assert(
       fc.property(rows, fc.constantFrom(undefined, ...domains), (row, users) => {
         let now: BudgetWorld = world([all()], ...(users === undefined ? [] : [users]));
         const own = new Set<string>();

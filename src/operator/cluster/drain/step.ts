@@ -491,7 +491,7 @@ function tell(
     const id = labels?.["app"] === apps.mon ? labels["mon"] : undefined;
     const hostname = boundTo(deployment);
     if (id !== undefined && hostname !== undefined && !inQuorum.has(id))
-      monsOut.set(hostname, [...(monsOut.get(hostname) ?? []), id]);
+      monsOut.getOrInsert(hostname, []).push(id);
   }
   const closed = closedNodes(world.nodes, world.deployments, world.pods);
   return explainDrain({ closed, osds, monsOut, regime, restStaysFor, now: world.now });

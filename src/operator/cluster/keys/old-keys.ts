@@ -8,14 +8,7 @@ import { type DaemonType, isUserOf } from "../../daemons/daemon-type.ts";
  * `other` for the rest).
  */
 export type KeyOwner =
-  | "daemon"
-  | "childDaemon"
-  | "bootstrap"
-  | "csi"
-  | "peer"
-  | "client"
-  | "consumer"
-  | "other";
+  "daemon" | "childDaemon" | "bootstrap" | "csi" | "peer" | "client" | "consumer" | "other";
 
 /** The user of the RBD mirrors of other clusters. */
 export const peerUser = "client.rbd-mirror-peer";

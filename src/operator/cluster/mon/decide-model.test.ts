@@ -167,8 +167,8 @@ const happening = fc.oneof(
 );
 
 describe("for any sequence of events in a model", () => {
-  test("no change costs the quorum, and without failures the number of mons reaches the wanted one", () => {
-    fc.assert(
+  test("no change costs the quorum, and without failures the number of mons reaches the wanted one", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.nat(9),

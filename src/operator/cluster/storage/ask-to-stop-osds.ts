@@ -102,5 +102,4 @@ export type OsdStopRefusal =
 
 /** Whether OSDs may stop together. */
 export type OsdStopVerdict =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly refusal: OsdStopRefusal };
+  { readonly ok: true } | { readonly ok: false; readonly refusal: OsdStopRefusal };

@@ -6,11 +6,7 @@ import { type Trouble } from "./trouble.ts";
 
 /** The parts of a placement in a spec. */
 export type PlacementRule =
-  | "nodeAffinity"
-  | "podAffinity"
-  | "podAntiAffinity"
-  | "tolerations"
-  | "topologySpreadConstraints";
+  "nodeAffinity" | "podAffinity" | "podAntiAffinity" | "tolerations" | "topologySpreadConstraints";
 
 /**
  * The fields that decide where a Pod may run. `ruleField` gives the path of a rule that is not

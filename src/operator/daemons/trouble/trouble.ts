@@ -67,7 +67,7 @@ export function sayTroubles(troubled: readonly Troubled[], now: number, most = 3
   const groups = new Map<string, Troubled[]>();
   for (const each of troubled) {
     const id = JSON.stringify([each.trouble.what, each.trouble.detail, each.trouble.help]);
-    groups.set(id, [...(groups.get(id) ?? []), each]);
+    groups.getOrInsert(id, []).push(each);
   }
   const sentences = [...groups.values()].map((group) => {
     const [first] = group;

@@ -216,8 +216,7 @@ async function ensureSecret(
  * spec.
  */
 export type NewKeyType =
-  | { readonly type: CephxKeyType | undefined }
-  | { readonly refused: KeyTypeRefusal };
+  { readonly type: CephxKeyType | undefined } | { readonly refused: KeyTypeRefusal };
 
 /**
  * Decides the type of a new user's key; undefined means Ceph's default. Queries Ceph only if the

@@ -20,8 +20,7 @@ export function parseSections(text: string): Sections | number {
   for (const [index, line] of text.split("\n").entries()) {
     const [, section, name, value = ""] =
       /^(?:\[([\w.-]+)\]$|([\w.-]+)\s*[=:](.*))/.exec(line.trim()) ?? [];
-    if (section !== undefined)
-      options = sections.set(section, sections.get(section) ?? new Map()).get(section);
+    if (section !== undefined) options = sections.getOrInsert(section, new Map());
     else if (name !== undefined && options !== undefined) options.set(name, value.trim());
     else if (!/^\s*(?:[#;]|$)/.test(line)) return index + 1;
   }

@@ -4,8 +4,7 @@ import type { Act, ChildWorld } from "../pass/pass.ts";
 
 /** Whether a module of the mgr answers commands. `why` is a clause about the module. */
 export type ModuleState =
-  | { readonly state: "running" | "starting" }
-  | { readonly state: "refused"; readonly why: string };
+  { readonly state: "running" | "starting" } | { readonly state: "refused"; readonly why: string };
 
 /**
  * Enables a module that an object needs, unless the CephCluster disables it. The module stays

@@ -16,7 +16,4 @@ export type Misplaced =
 
 /** The rules that limit how many mons run on a node, in a zone, or in another group of nodes. */
 export type CrowdRule =
-  | "allowMultiplePerNode"
-  | "zones"
-  | "podAntiAffinity"
-  | "topologySpreadConstraints";
+  "allowMultiplePerNode" | "zones" | "podAntiAffinity" | "topologySpreadConstraints";

@@ -37,7 +37,7 @@ export function nestedNames(
       if (!parents.has(name)) parents.set(name, parent);
     });
   for (const path of paths)
-    each(path, (name, parent) => void asked.set(name, (asked.get(name) ?? new Set()).add(parent)));
+    each(path, (name, parent) => void asked.getOrInsert(name, new Set()).add(parent));
   const nameIn = (name: string, parent: string): string => {
     const own = bucketName(`${name}-${parent}`);
     if (known.has(`${own} in ${parent}`)) return own;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hasPython } from "../../../../../test/support/has-python.ts";
 import { runPython } from "../../../../../test/support/run-python.ts";
 import { goRegex } from "../../../api/shared/go-regex.ts";
@@ -140,8 +140,8 @@ withPython("a filter matches in the script what it does in Go:", () => {
     expect(inScript(patterns)).toEqual(inGo(patterns));
   });
 
-  test("generated filters", () => {
-    const filters = fc.sample(expression, { seed: 1, numRuns: 100 });
+  test("generated filters", async () => {
+    const filters = await fc.sample(expression, { seed: 1, numRuns: 100 });
 
     expect(inScript(filters)).toEqual(inGo(filters));
   });

@@ -89,10 +89,10 @@ export const mutants = [
   },
   {
     name: "takes-an-api-server-that-is-gone-for-an-end",
-    what: "a watch that was refused while the API server started anew is not tried again",
+    what: "a watch that was refused while the API server started anew is not tried again for a day",
     file: "src/library/kube/cache/reflector-state.ts",
     find: "const long = livedMs >= shortMs;",
-    put: 'const long = livedMs >= shortMs;\n  if (error?.code === "unreachable" && !long) return { phase: "stopped" };',
+    put: 'const long = livedMs >= shortMs;\n  if (error?.code === "unreachable" && !long) return { phase: "waiting", delayMs: 86_400_000, next: { phase: "listing", failures } };',
     workload: "create-3-mons",
     plan: "write:apiRestart",
   },

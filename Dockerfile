@@ -12,6 +12,7 @@ ARG JACKDAW_COMMIT
 RUN node tools/build.mjs --image && rm -f dist/*.map dist/chunks/*.map \
  && mkdir dist/node_modules && cp -r node_modules/koffi node_modules/@koromix dist/node_modules/ \
  && cp -L /usr/lib/*-linux-gnu/libatomic.so.1 / \
+ && cat /usr/share/doc/gcc-*-base/copyright >>dist/licenses.txt \
  && chmod 755 image/rook image/toolbox.sh
 
 FROM quay.io/ceph/ceph:v20.2.5

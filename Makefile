@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-# `npm ci` installs the release of Node that the lock file pins, which the single program and the test image contain
+# `npm ci` installs the version of Node that the lock file pins, which the single program and the test image contain
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)

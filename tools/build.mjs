@@ -155,7 +155,7 @@ async function buildDist() {
     writeSbom("dist/sbom.cdx.json", "application", [...packages, ...ofLibrary].map(npmComponent));
   }
   if (process.argv.includes("--image")) {
-    const withKoffi = [...packages, "node_modules/koffi"];
+    const withKoffi = [...packages, "node_modules/koffi", `node_modules/@koromix/koffi-linux-${process.arch}`];
     writeSbom("dist/sbom.cdx.json", "container", [...withKoffi.map(npmComponent), nodeComponent(), baseImageComponent()]);
   }
 }

@@ -22,7 +22,7 @@ jobs:
       options: --privileged --cgroupns=host
       volumes: ["/dev:/dev", "/lib/modules:/lib/modules:ro", /var/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk kmod xz-utils bzip2
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libatomic1 libc6-dev python3 fdisk kmod xz-utils bzip2
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # a test builds the image of the last release, and the mutants of the latest changes run first

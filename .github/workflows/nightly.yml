@@ -88,7 +88,7 @@ jobs:
       options: --privileged --cgroupns=host
       volumes: ["/dev:/dev", "/lib/modules:/lib/modules:ro", /var/tmp]
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libc6-dev python3 fdisk kmod xz-utils bzip2 skopeo rabbitmq-server
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git make gcc libatomic1 libc6-dev python3 fdisk kmod xz-utils bzip2 skopeo rabbitmq-server
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           # a test builds the images of earlier releases

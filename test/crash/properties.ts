@@ -45,22 +45,28 @@ function report(name: string, result: fc.RunDetails<unknown>): void {
 
 for (const [name, property] of all) {
   if (positionals.length > 0 && !positionals.includes(name)) continue;
-  await fc.assert(property, {
-    // a run of months takes seconds
-    numRuns:
-      name === "months" && positionals.length === 0
-        ? Math.ceil(Number(values.runs) / 25)
-        : Number(values.runs),
-    seed,
-    path: values.path ?? "",
-    endOnFailure: values.path !== undefined,
-    // the default plugin would throw at the first property that fails
-    noDefaultPlugins: true,
-    plugins: [
-      fc.interruptAfterTimeLimit(3_600_000, { failOnInterrupt: true }),
-      () => ({ onAllRunsComplete: (result) => report(name, result) }),
-    ],
-  });
+  await fc
+    .assert(property, {
+      // a run of months takes seconds
+      numRuns:
+        name === "months" && positionals.length === 0
+          ? Math.ceil(Number(values.runs) / 25)
+          : Number(values.runs),
+      seed,
+      path: values.path ?? "",
+      endOnFailure: values.path !== undefined,
+      // the default plugin would throw at the first property that fails
+      noDefaultPlugins: true,
+      plugins: [
+        fc.interruptAfterTimeLimit(3_600_000, { failOnInterrupt: true }),
+        () => ({ onAllRunsComplete: (result) => report(name, result) }),
+      ],
+    })
+    .catch((error: unknown) => {
+      // the plugin for the time limit throws
+      failed += 1;
+      process.stdout.write(`${name}: ${String(error)}\n`);
+    });
 }
 if (judged > 0) process.stdout.write(`jackdaw status was judged in ${judged} states\n`);
 process.stdout.write(`seed ${seed}\n${passed} passed, ${failed} failed\n`);

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
@@ -21,6 +21,9 @@ export async function withCheckout<T>(
     execFileSync("git", ["archive", "--output", archive, "--end-of-options", commit]);
     execFileSync("tar", ["-x", "-f", archive, "-C", tree]);
     symlinkSync(resolve("node_modules"), join(tree, "node_modules"));
+    // this script knows where the packages keep their files, so it must be as new as they are
+    const imageScript = "test/cluster/operator-image";
+    cpSync(imageScript, join(tree, imageScript));
     return await use(tree);
   } finally {
     rmSync(tree, { recursive: true, force: true });

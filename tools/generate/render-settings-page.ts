@@ -130,7 +130,7 @@ The operator and \`plan\` read a kubeconfig as kubectl does, and use the same cr
 | --- | --- |
 | which file | \`--kubeconfig\`, else \`KUBECONFIG\`, else \`~/.kube/config\`, else the service account of the Pod. Only \`jackdaw operator\` and \`jackdaw ceph osd remove\` prefer the service account to \`~/.kube/config\` |
 | several files | if several files define the same name, or a \`current-context\`, the first file takes precedence. Missing files are skipped. Relative paths start at the directory of their file |
-| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, \`auth-provider\`. Files with credentials are read again every 60 s. No credentials are sent to an \`http://\` server |
+| credentials | client certificates, \`token\`, \`tokenFile\`, \`username\` and \`password\`, \`exec\`, and the \`auth-provider\` \`oidc\`. Files with credentials are read again every 60 s. No credentials are sent to an \`http://\` server |
 | server's certificate | must be in \`certificate-authority\`, or be signed by a CA in that field. An intermediate CA is enough. Without that field, the CAs of Node.js and of the system are trusted. \`SSL_CERT_FILE\` and \`SSL_CERT_DIR\` replace the system's CAs |
 | impersonation | \`as\`, \`as-uid\`, \`as-groups\`, \`as-user-extra\` |
 | \`exec\` plugins | get \`KUBERNETES_EXEC_INFO\`, and can prompt on the terminal. A plugin runs again when its credential expires or the API server rejects it |

@@ -56,8 +56,7 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
     if (app === undefined) return;
     version += 1;
     const id = idOf(pod.metadata.namespace ?? "", app);
-    const pods = byApp.get(id) ?? new Map<string, Pod>();
-    byApp.set(id, pods);
+    const pods = byApp.getOrInsert(id, new Map());
     if (isThere) pods.set(pod.metadata.uid ?? "", pod);
     else pods.delete(pod.metadata.uid ?? "");
   };

@@ -21,9 +21,7 @@ export type SimFoldersState = ReadonlyMap<string, ReadonlyMap<string, string>>;
 export function createSimFolders(from?: SimFoldersState): SimFolders {
   const known = new Map([...(from ?? [])].map(([node, folders]) => [node, new Map(folders)]));
   const of = (node: string): Map<string, string> => {
-    const folders = known.get(node) ?? new Map<string, string>();
-    known.set(node, folders);
-    return folders;
+    return known.getOrInsert(node, new Map());
   };
   return {
     on: (node) => new Map([...of(node)].sort(([a], [b]) => (a < b ? -1 : 1))),

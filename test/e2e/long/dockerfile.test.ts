@@ -57,6 +57,9 @@ async function makeStandIns(): Promise<void> {
     npm,
     join(await buildah("mount", container), "usr/local"),
   ]);
+  // the test cluster's image has no /usr/share/doc
+  const license = await realpath("/usr/share/doc/libatomic1/copyright");
+  await buildah("copy", "--quiet", container, license, license);
   // the packages come from the cache that `npm ci` has filled
   const settings = [
     "npm_config_offline=true",

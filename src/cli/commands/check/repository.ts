@@ -64,8 +64,7 @@ export function openRepository(files: readonly ManifestFile[]): Repository {
     files.map((file) => [resolve(file.name), { file, parts: documentsOf(file) }]),
   );
   const parsed = new Map<DocumentText, Parsed[]>();
-  const read = (part: DocumentText) =>
-    parsed.get(part) ?? parsed.set(part, parseDocuments(part)).get(part) ?? [];
+  const read = (part: DocumentText) => parsed.getOrInsertComputed(part, parseDocuments);
   const documents: Parsed[] = [];
   let others = 0;
   for (const { file, parts } of texts.values())

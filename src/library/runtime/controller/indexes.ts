@@ -46,10 +46,7 @@ export function createIndex<T extends KubeObject>(
         if (objects?.size === 0) byValue.delete(value);
       }
       for (const value of change.type === "deleted" ? [] : values(object))
-        byValue.set(
-          value,
-          (byValue.get(value) ?? new Map<string, Stored<T>>()).set(object.metadata.uid, object),
-        );
+        byValue.getOrInsert(value, new Map()).set(object.metadata.uid, object);
     },
     clear: () => byValue.clear(),
   };

@@ -40,8 +40,7 @@ export function createOwnerIndex(): OwnerIndex {
       for (const { uid: owner } of before?.ownerReferences ?? [])
         if (!owners.some((o) => o.uid === owner)) dependents.get(owner)?.delete(entry);
       for (const { uid: owner } of owners) {
-        const set = dependents.get(owner) ?? new Set<string>();
-        dependents.set(owner, set.add(entry));
+        dependents.getOrInsert(owner, new Set()).add(entry);
         // the owner does not exist or is being deleted: the garbage collection has to check it
         if (!alive.has(owner)) marked.add(owner);
       }

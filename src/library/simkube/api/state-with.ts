@@ -26,8 +26,7 @@ export function stateWith(
   for (const [kind, list] of found) {
     const id = resourceId(kind);
     if (!resources.has(id)) resources.set(id, undescribed(kind));
-    const collection = objects.get(id) ?? new Map<string, Stored>();
-    objects.set(id, collection);
+    const collection = objects.getOrInsert(id, new Map());
     for (const object of list) {
       version = Math.max(version, Number(object.metadata.resourceVersion) || 0);
       collection.set(idOf(object.metadata), {

@@ -46,7 +46,8 @@ async function makeStandIns(): Promise<void> {
   const debian = await buildah("pull", "--quiet", archive);
   const bare = await buildah("from", "--pull-never", debian);
   await buildah("run", bare, "--", "sh", "-ec", "rm /usr/lib/*-linux-gnu/libatomic.so.*; ldconfig");
-  await buildah("commit", "--quiet", "--rm", bare, ceph);
+  // the layer below has no history, and buildah refuses an incomplete one
+  await buildah("commit", "--quiet", "--omit-history", "--rm", bare, ceph);
   const container = await buildah("from", "--pull-never", debian);
   const copy =
     'cp "$0" "$2/bin/node" && cp -r "$1" "$2/lib/npm" && ln -s ../lib/npm/bin/npm-cli.js "$2/bin/npm"';

@@ -327,8 +327,8 @@ describe("images", () => {
     await soon("the Image is Ready", async () =>
       expect(await readyOf("twin")).toMatchObject({ status: "True" }),
     );
-    expect(output).toMatch(/Build\/app-/);
-    expect(output).not.toMatch(/Build\/twin-/);
+    expect(output).toContain("Build default/app-");
+    expect(output).not.toContain("Build default/twin-");
     await kubectl(["delete", "images", "twin"]);
   });
 

@@ -10,7 +10,9 @@ COPY . .
 ARG JACKDAW_COMMIT
 # not `npm run build`, which takes the Node in node_modules: the SBOM must name the Node that the image gets
 RUN node tools/build.mjs --image && rm -f dist/*.map dist/chunks/*.map \
- && mkdir dist/node_modules && cp -r node_modules/koffi node_modules/@koromix dist/node_modules/ \
+ && cp --parents node_modules/koffi/package.json node_modules/koffi/index.cjs node_modules/koffi/src/koffi/index.cjs \
+      node_modules/koffi/src/koffi/src/static.cjs node_modules/@koromix/*/package.json node_modules/@koromix/*/index.js \
+      node_modules/@koromix/*/linux_*/koffi.node node_modules/koffi/LICENSE.txt dist/ \
  && cp -L /usr/lib/*-linux-gnu/libatomic.so.1 / \
  && cat /usr/share/doc/gcc-*-base/copyright >>dist/licenses.txt \
  && chmod 755 image/rook image/toolbox.sh

@@ -114,8 +114,12 @@ export async function startOperator(main: string, kubeconfig: string): Promise<M
           .filter((line) => series.test(line))
           .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
     },
-    profile: async (name) => void (await ask(child, { profile: name })),
-    stopTimingTurns: async () => void (await ask(child, { stopsTimer: true })),
+    profile: async (name) => {
+      await ask(child, { profile: name });
+    },
+    stopTimingTurns: async () => {
+      await ask(child, { stopsTimer: true });
+    },
     stop: async () => {
       const ended = once(child, "exit");
       process.off("exit", kill);

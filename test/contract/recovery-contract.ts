@@ -172,7 +172,9 @@ async function checkProbe(subject: RecoverySubject): Promise<void> {
 
   await subject.start("osd", "3");
 
-  await eventually(subject, async () => void (await subject.probe("3")));
+  await eventually(subject, async () => {
+    await subject.probe("3");
+  });
   expect((await clusterStatus(subject.ceph)).osdmap.num_up_osds).toBe(3);
 }
 

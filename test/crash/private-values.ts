@@ -18,7 +18,9 @@ const shortest = 8;
  */
 export function watchPrivateValues({ store, ceph }: SimCluster): () => ReadonlySet<string> {
   const values = new Set<string>();
-  const add = (value: string) => void (value.length >= shortest && values.add(value));
+  const add = (value: string) => {
+    if (value.length >= shortest) values.add(value);
+  };
   const objects = typedStore(store);
   const plain = (value: unknown) =>
     typeof value === "string" ? Buffer.from(value, "base64").toString() : "";

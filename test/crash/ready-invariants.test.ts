@@ -157,13 +157,14 @@ describe("Ready that is said for too long", () => {
     ],
     [
       "a RADOS namespace",
-      async ({ sim }) =>
-        void (await sim.ceph
+      async ({ sim }) => {
+        await sim.ceph
           .admin()
           .command(
             { prefix: "rbd namespace remove", pool: "images", namespace: "tenant" },
             { target: "client" },
-          )),
+          );
+      },
       32_000,
       /CephBlockPoolRadosNamespace .* no such namespace/,
     ],

@@ -85,7 +85,9 @@ export function createWorld(from?: CrashWorldState): World {
   return {
     sim,
     clock,
-    settle: async () => void (await testbed.settle()),
+    settle: async () => {
+      await testbed.settle();
+    },
     runFor: testbed.runFor,
     skip: async (ms) => {
       operator.pause();

@@ -293,7 +293,9 @@ describe("runWorkload", () => {
       manager
         .controller(Note)
         .owns(ConfigMap)
-        .reconcile(async (found, { kube }) => void (await write(kube, found, found.spec.text)));
+        .reconcile(async (found, { kube }) => {
+          await write(kube, found, found.spec.text);
+        });
       return manager;
     };
     const { plans, failures } = await runWorkload({ ...scenarioOf(() => copy), operator }, create);
@@ -307,10 +309,9 @@ describe("runWorkload", () => {
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     const operator = defineOperator("claims", (manager) => {
       const builder = manager.controller(Note).owns(PersistentVolumeClaim);
-      builder.reconcile(
-        async (_found, pass) =>
-          void (await pass.create(PersistentVolumeClaim, { metadata: key, spec })),
-      );
+      builder.reconcile(async (_found, pass) => {
+        await pass.create(PersistentVolumeClaim, { metadata: key, spec });
+      });
     });
     expect(
       await failed(

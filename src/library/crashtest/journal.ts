@@ -111,13 +111,19 @@ export function createJournal<Command>(): Journal<Command> {
       count(`dry run of ${write.verb} ${write.kind}`);
       return undefined;
     },
-    refused: (write, code) => void (begun && refusedWrites.push({ ...write, code })),
+    refused: (write, code) => {
+      if (begun) refusedWrites.push({ ...write, code });
+    },
     read: (what) => {
       if (begun) count(what);
     },
-    event: (event) => void (begun && events.push(event)),
+    event: (event) => {
+      if (begun) events.push(event);
+    },
     command: (command) => (begun ? commands.push(command) : undefined),
-    commandRefused: (refused) => void (begun && refusedCommands.push(refused)),
+    commandRefused: (refused) => {
+      if (begun) refusedCommands.push(refused);
+    },
     ask: (question) => {
       if (!begun) return undefined;
       count(question);

@@ -74,7 +74,7 @@ describe("callers that ask Ceph at the same time", () => {
 
   test("share the next list of all pools with those who ask during a pause as long as the last one took", async () => {
     const { clock, sent, ask } = setUp();
-    void [ask({}, "osd pool ls"), ask({}, "osd pool ls")];
+    void Promise.all([ask({}, "osd pool ls"), ask({}, "osd pool ls")]);
     await clock.advance(0);
     const during = ask({}, "osd pool ls");
     await clock.advance(300);
@@ -110,7 +110,7 @@ describe("callers that ask Ceph at the same time", () => {
 
   test("wait at most 1 s for an earlier list of all pools that is lost", async () => {
     const { clock, sent, ask } = setUp();
-    void [ask({}, "osd pool ls"), ask({}, "osd pool ls")];
+    void Promise.all([ask({}, "osd pool ls"), ask({}, "osd pool ls")]);
     await clock.advance(0);
     void ask({}, "osd pool ls");
     await clock.advance(1000);
@@ -120,14 +120,14 @@ describe("callers that ask Ceph at the same time", () => {
 
   test("share no change, and nothing between questions, time limits or clusters that differ", async () => {
     const { clock, sent, ask } = setUp();
-    void [
+    void Promise.all([
       ask(),
       ask({}, "osd dump"),
       ask({ timeoutMs: 300 }),
       ask({}, "status", "other"),
       ask({}, "osd set"),
       ask({}, "osd set"),
-    ];
+    ]);
     await clock.advance(0);
 
     expect(sent).toHaveLength(6);

@@ -20,9 +20,7 @@ export type SimFoldersState = ReadonlyMap<string, ReadonlyMap<string, string>>;
 /** Creates nodes without directories, or with those of `from`. */
 export function createSimFolders(from?: SimFoldersState): SimFolders {
   const known = new Map([...(from ?? [])].map(([node, folders]) => [node, new Map(folders)]));
-  const of = (node: string): Map<string, string> => {
-    return known.getOrInsert(node, new Map());
-  };
+  const of = (node: string): Map<string, string> => known.getOrInsert(node, new Map());
   return {
     on: (node) => new Map([...of(node)].sort(([a], [b]) => (a < b ? -1 : 1))),
     write: (node, path, by) => void of(node).set(path, by),

@@ -29,10 +29,9 @@ interface Target extends Actor {
 type Act = (world: CrashWorld, target: Target) => void;
 
 const change = (how: (object: KubeObject, target: Target) => unknown): Act => {
-  return ({ user }, target) =>
-    void (
-      target.now && user.change(target.kind, target.now, (it) => how(it, target) as KubeObject)
-    );
+  return ({ user }, target) => {
+    if (target.now) user.change(target.kind, target.now, (it) => how(it, target) as KubeObject);
+  };
 };
 const inTurn = (...acts: readonly Act[]): Act => {
   return (world, target) => {
@@ -43,7 +42,9 @@ const inTurn = (...acts: readonly Act[]): Act => {
 const keyOf = ({ metadata: { namespace = "", name = "" } }: KubeObject) => ({ namespace, name });
 const remove: Act = ({ user }, { kind, now }) => now && user.remove(kind, now);
 const removeFinalizers = change(unheld);
-const create: Act = ({ user }, { kind, object, now }) => void (now ?? user.create(kind, object));
+const create: Act = ({ user }, { kind, object, now }) => {
+  if (now === undefined) user.create(kind, object);
+};
 
 /**
  * As a backup tool does it: with finalizers and annotations, but with a new UID and without a

@@ -96,16 +96,21 @@ afterAll(() =>
 
 test("the image has the bundle and koffi for one platform, and neither source maps nor other packages", async () => {
   const container = await buildah("from", "--pull-never", image);
-  const list =
-    "cd /app; find . -path ./node_modules -prune -o -type f ! -name '*.mjs' -print; ls -d node_modules/* node_modules/@*/*";
-  const files = (await buildah("run", container, "--", "sh", "-ec", list)).split("\n");
+  const files = (
+    await buildah("run", container, "--", "find", "/app", "-type", "f", "!", "-name", "*.mjs")
+  ).split("\n");
 
   expect(files.sort()).toEqual([
-    "./licenses.txt",
-    "./sbom.cdx.json",
-    "node_modules/@koromix",
-    "node_modules/@koromix/koffi-linux-x64",
-    "node_modules/koffi",
+    "/app/licenses.txt",
+    "/app/node_modules/@koromix/koffi-linux-x64/index.js",
+    "/app/node_modules/@koromix/koffi-linux-x64/linux_x64/koffi.node",
+    "/app/node_modules/@koromix/koffi-linux-x64/package.json",
+    "/app/node_modules/koffi/LICENSE.txt",
+    "/app/node_modules/koffi/index.cjs",
+    "/app/node_modules/koffi/package.json",
+    "/app/node_modules/koffi/src/koffi/index.cjs",
+    "/app/node_modules/koffi/src/koffi/src/static.cjs",
+    "/app/sbom.cdx.json",
   ]);
   const sbom = await buildah("run", container, "--", "cat", "/app/sbom.cdx.json");
   for (const purl of ["pkg:npm/koffi@", "pkg:npm/aws4@", "pkg:generic/node@", "pkg:oci/ceph?"])

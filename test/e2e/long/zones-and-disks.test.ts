@@ -98,7 +98,9 @@ describe("a cluster with a zone for its mon, and with disks that change", () => 
     await toolbox(["ceph", "osd", "out", osd]);
     await eventually(
       "Ceph has copied its data",
-      async () => void (await toolbox(["ceph", "osd", "safe-to-destroy", osd])),
+      async () => {
+        await toolbox(["ceph", "osd", "safe-to-destroy", osd]);
+      },
       {
         seconds: 120,
       },

@@ -219,7 +219,9 @@ describe("the report", () => {
 
   test("is printed although the clean-up fails", async () => {
     const scene = await probeScene();
-    scene.around.beforeRequest = (action) => void (action === "store" && forbidList(scene, Lease));
+    scene.around.beforeRequest = (action) => {
+      if (action === "store") forbidList(scene, Lease);
+    };
 
     expect((await scene.report(onlyNodes)).problems).toMatchObject([{ code: "ProbeNotRemoved" }]);
   });

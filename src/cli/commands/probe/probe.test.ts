@@ -372,8 +372,9 @@ describe("a class", () => {
 describe("a run that ends early", () => {
   test("cleans up after Ctrl-C", async () => {
     const { run, around, stop, left, seen } = await probeScene();
-    around.beforeRequest = (action) =>
-      void (action === "read" && stop.abort(new Error("got SIGINT")));
+    around.beforeRequest = (action) => {
+      if (action === "read") stop.abort(new Error("got SIGINT"));
+    };
 
     expect((await run()).exitCode).toBe(1);
 

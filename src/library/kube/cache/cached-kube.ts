@@ -124,7 +124,9 @@ export function createCachedKube(options: CachedKubeOptions): CachedKube {
     },
     synced: () => sync.promise,
     looked: () => look.promise,
-    listAgain: async () => void (await Promise.all(held.map((each) => each.listAgain()))),
+    listAgain: async () => {
+      await Promise.all(held.map((each) => each.listAgain()));
+    },
     health: () => {
       const kinds = held.flatMap((each) => each.health() ?? []);
       return {

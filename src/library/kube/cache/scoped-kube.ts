@@ -87,7 +87,9 @@ export function createScopedKube(options: ScopedKubeOptions): CachedKube {
       await wide.looked();
       await homes.looked();
     },
-    listAgain: async () => void (await Promise.all([wide.listAgain(), homes.listAgain()])),
+    listAgain: async () => {
+      await Promise.all([wide.listAgain(), homes.listAgain()]);
+    },
     health: () => {
       const health = wide.health();
       return { ...health, kinds: [...health.kinds, ...homes.health()] };

@@ -147,7 +147,11 @@ const removedProviders: ReadonlyMap<string, string> = new Map([
   ["azure", "kubelogin"],
 ]);
 
-/** client-node would send the requests of such a user without credentials. */
+/**
+ * client-node ignores a removed provider, so it would send the user's requests without a token.
+ *
+ * @throws ConfigurationError that names the plugin to use instead
+ */
 function refuseRemovedProvider(user: User, where: string): void {
   const name = (user.authProvider as { name?: string } | undefined)?.name ?? "";
   const plugin = removedProviders.get(name);

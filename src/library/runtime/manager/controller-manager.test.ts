@@ -50,8 +50,9 @@ const plain = (kind: "ConfigMap" | "Secret" | "Node", metadata: object) => ({
   kind,
   metadata,
 });
-const withChild: ReconcileFunction<Widget> = async ({ metadata: { name }, spec }, { apply }) =>
-  void (await apply(ConfigMap, { metadata: { name }, data: { size: String(spec.size) } }));
+const withChild: ReconcileFunction<Widget> = async ({ metadata: { name }, spec }, { apply }) => {
+  await apply(ConfigMap, { metadata: { name }, data: { size: String(spec.size) } });
+};
 
 /** A cluster with the Widget `web`, and a manager without controllers. */
 async function begin(options: Partial<ControllerManagerOptions> = {}) {
@@ -166,8 +167,9 @@ describe("children", () => {
       .owns(Secret)
       .reconcile((...given) => use(...given));
     await expect(manager.reconcile(Widget, key)).rejects.toThrow("add .owns(ConfigMap)");
-    use = async (_, { apply }) =>
-      void (await apply(Secret, { metadata: { namespace: "other", name: "key" } }));
+    use = async (_, { apply }) => {
+      await apply(Secret, { metadata: { namespace: "other", name: "key" } });
+    };
     await expect(manager.reconcile(Widget, key)).rejects.toThrow(
       "Secret key is not in the namespace default, so Widget web cannot own it.",
     );

@@ -108,7 +108,9 @@ describe.each([
     "a step",
     (work: () => void): ReconcileFunction<ConfigMap> =>
       (_, pass) =>
-        runSteps(pass, async ({ run }) => void (await run("call", () => (work(), done)))),
+        runSteps(pass, async ({ run }) => {
+          await run("call", () => (work(), done));
+        }),
   ],
   [
     "a pass",

@@ -21,7 +21,9 @@ async function conditionsAfter(reconcile: ReconcileFunction<Node>) {
 
 test("steps work on a dead Node, and do not call it ready", async () => {
   const conditions = await conditionsAfter((_node, pass) =>
-    runSteps(pass, async ({ run }) => void (await run("labels", () => done))),
+    runSteps(pass, async ({ run }) => {
+      await run("labels", () => done);
+    }),
   );
 
   expect(conditions).toMatchObject([unknown, { type: "Progressing", status: "False" }]);

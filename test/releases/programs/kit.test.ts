@@ -38,7 +38,7 @@ const createGreeter = (kube: Kube): Reconciler => ({
   reconcile: async (request) => {
     const greeting = await kube.get(Greeting, request);
     if (greeting === undefined) return {};
-    const { name = "", namespace = "", uid = "" } = greeting.metadata;
+    const { name, namespace = "", uid } = greeting.metadata;
     const owner = {
       apiVersion: Greeting.apiVersion,
       kind: Greeting.kind,

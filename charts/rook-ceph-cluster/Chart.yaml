@@ -2,6 +2,6 @@ apiVersion: v2
 name: rook-ceph-cluster
 description: A Ceph cluster for Jackdaw, with its pools, file systems and StorageClasses. It takes the values of Rook's chart of the same name.
 type: application
-version: 0.6.0
-appVersion: 0.6.0
+version: 0.7.0
+appVersion: 0.7.0
 kubeVersion: ">=1.30.0-0"

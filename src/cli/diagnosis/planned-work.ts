@@ -15,7 +15,7 @@ import { knowsAes256k, parseCephVersion } from "../../operator/ceph/ceph-version
 import { daemonIndex } from "../../operator/ceph/daemon-letters.ts";
 import { apps, closureOf } from "../../operator/cluster/for-commands.ts";
 import { isStopped, stateOf } from "../../operator/daemons/daemon-state.ts";
-import { generationOf, keyRecordOf } from "../../operator/daemons/key-record.ts";
+import { generationOf, keyRecordOf } from "../../operator/daemons/keys/key-record.ts";
 import { appOf } from "../../operator/daemons/labels.ts";
 import { belongingTo, labelled, withHostname } from "../../operator/daemons/lookups.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../operator/daemons/mon-request.ts";

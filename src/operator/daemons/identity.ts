@@ -1,5 +1,5 @@
 import { type Secret, secretText } from "../../library/kube/index.ts";
-import { type KeyRecord, keyRecordOf } from "./key-record.ts";
+import { type KeyRecord, keyRecordOf } from "./keys/key-record.ts";
 
 /** The identity of a Ceph cluster. */
 export interface ClusterIdentity {

@@ -28,7 +28,7 @@ import {
   zonesIn,
 } from "../../../operator/cluster/for-recovery.ts";
 import { identityOf } from "../../../operator/daemons/identity.ts";
-import { keyIn } from "../../../operator/daemons/key-rotation.ts";
+import { keyIn } from "../../../operator/daemons/keys/key-rotation.ts";
 import { appLabels, appOf } from "../../../operator/daemons/labels.ts";
 import { requestedMonPort } from "../../../operator/daemons/msgr2-only.ts";
 import { fieldManager } from "../../../operator/daemons/names.ts";

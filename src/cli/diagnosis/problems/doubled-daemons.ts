@@ -4,7 +4,7 @@
 import { filesystemLabel } from "../../../operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemIn, isServed } from "../../../operator/ceph/commands/fs.ts";
 import { parseStamp } from "../../../operator/ceph/stamp.ts";
-import { type Rivals, rivalsOf } from "../../../operator/daemons/former-process.ts";
+import { type Rivals, rivalsOf } from "../../../operator/daemons/keys/former-process.ts";
 import { labelled } from "../../../operator/daemons/lookups.ts";
 import { isReady, timeOf } from "../../../operator/daemons/pod/pods.ts";
 import { advise } from "../../../operator/daemons/trouble/advice.ts";

@@ -6,7 +6,7 @@ import type {
   Volume,
 } from "../../../library/kube/index.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
-import { keyAnnotations } from "../../daemons/key-record.ts";
+import { keyAnnotations } from "../../daemons/keys/key-record.ts";
 import { appLabels, cephVersionLabel } from "../../daemons/labels.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { withHostAccess } from "../../daemons/pod/host-access.ts";

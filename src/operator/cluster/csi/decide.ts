@@ -1,9 +1,9 @@
 import type { KeySettings } from "../../api/shared/key-settings.ts";
 import { type CephxKeyType, cephxKeyType } from "../../ceph/cephx-key.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
-import { keyRecordOf } from "../../daemons/key-record.ts";
-import type { KeySupport, RotationObstacle } from "../../daemons/key-rotation.ts";
-import { nextGeneration } from "../../daemons/rotate-user-key.ts";
+import { keyRecordOf } from "../../daemons/keys/key-record.ts";
+import type { KeySupport, RotationObstacle } from "../../daemons/keys/key-rotation.ts";
+import { nextGeneration } from "../../daemons/keys/rotate-user-key.ts";
 import type { CsiUser } from "./csi-users.ts";
 
 /** What Ceph has and can do. */

@@ -1,8 +1,8 @@
 import type { ClusterIdentity } from "../../daemons/identity.ts";
 import type { CephImage } from "../../daemons/image/daemon-images.ts";
 import type { VersionPlan } from "../../daemons/image/plan-versions.ts";
-import { type KeyRecord, readKeyGenerations, withRecords } from "../../daemons/key-record.ts";
-import type { Rotation } from "../../daemons/key-rotation.ts";
+import { type KeyRecord, readKeyGenerations, withRecords } from "../../daemons/keys/key-record.ts";
+import type { Rotation } from "../../daemons/keys/key-rotation.ts";
 import { isMsgr2Only } from "../../daemons/msgr2-only.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import type { Act } from "./act.ts";

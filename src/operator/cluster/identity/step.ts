@@ -7,8 +7,8 @@ import {
 } from "../../../library/kube/index.ts";
 import { makeCephxKey } from "../../ceph/cephx-key.ts";
 import { type ClusterIdentity, identityOf } from "../../daemons/identity.ts";
-import { firstRecord } from "../../daemons/key-rotation.ts";
-import { keyTypeOf } from "../../daemons/key-type.ts";
+import { firstRecord } from "../../daemons/keys/key-rotation.ts";
+import { keyTypeOf } from "../../daemons/keys/key-type.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { rejectionTrouble } from "../../daemons/trouble/rejection-trouble.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";

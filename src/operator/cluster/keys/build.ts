@@ -1,6 +1,6 @@
 import type { Secret } from "../../../library/kube/index.ts";
 import { type KeyringEntry, renderKeyring } from "../../ceph/keyring.ts";
-import { type KeyRecord, withRecord } from "../../daemons/key-record.ts";
+import { type KeyRecord, withRecord } from "../../daemons/keys/key-record.ts";
 import { clusterSecret } from "../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { notReloaded } from "../../daemons/pod/not-reloaded.ts";

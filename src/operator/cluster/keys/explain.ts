@@ -1,6 +1,6 @@
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
-import { explainObstacle } from "../../daemons/explain-rotation.ts";
-import type { RotationObstacle } from "../../daemons/key-rotation.ts";
+import { explainObstacle } from "../../daemons/keys/explain-rotation.ts";
+import type { RotationObstacle } from "../../daemons/keys/key-rotation.ts";
 import { counted, plural, sayObjects } from "../../text.ts";
 import { names } from "../for-steps/names.ts";
 import { formatOldKernels, type NodeKernel } from "../for-steps/old-kernels.ts";

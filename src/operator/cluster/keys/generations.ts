@@ -3,9 +3,13 @@ import { authGet } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
-import { generationOf, type KeyRecord } from "../../daemons/key-record.ts";
-import { keySupport, type RotationObstacle } from "../../daemons/key-rotation.ts";
-import { type Rotatable, recordFirstKey, rotateUserKey } from "../../daemons/rotate-user-key.ts";
+import { generationOf, type KeyRecord } from "../../daemons/keys/key-record.ts";
+import { keySupport, type RotationObstacle } from "../../daemons/keys/key-rotation.ts";
+import {
+  type Rotatable,
+  recordFirstKey,
+  rotateUserKey,
+} from "../../daemons/keys/rotate-user-key.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { KeyStatus } from "../for-steps/key-status.ts";
 import { apps, names } from "../for-steps/names.ts";

@@ -1,5 +1,5 @@
 import type { StepResult } from "../../../library/runtime/index.ts";
-import type { Rotation } from "../../daemons/key-rotation.ts";
+import type { Rotation } from "../../daemons/keys/key-rotation.ts";
 
 /** The steps that decide which keys the daemons get. */
 interface KeySteps {

@@ -21,8 +21,8 @@ import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authGetOrCreate, authPendingKey, authRotate } from "../../ceph/commands/auth.ts";
-import { keyIdAnnotation } from "../../daemons/key-record.ts";
-import { commitBeforeStart } from "../../daemons/key-rotation.ts";
+import { keyIdAnnotation } from "../../daemons/keys/key-record.ts";
+import { commitBeforeStart } from "../../daemons/keys/key-rotation.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };

@@ -4,7 +4,7 @@ import { authCaps, authGet, authImport } from "../../ceph/commands/auth.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
-import type { KeyRecord } from "../../daemons/key-record.ts";
+import type { KeyRecord } from "../../daemons/keys/key-record.ts";
 import {
   type CurrentKey,
   currentKey,
@@ -12,8 +12,8 @@ import {
   keyIn,
   type RotationFacts,
   recordFor,
-} from "../../daemons/key-rotation.ts";
-import { keyTypeOf } from "../../daemons/key-type.ts";
+} from "../../daemons/keys/key-rotation.ts";
+import { keyTypeOf } from "../../daemons/keys/key-type.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { rejectionTrouble } from "../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/trouble/trouble.ts";

@@ -6,8 +6,8 @@ import {
   keyIdOf,
   keyRecordAnnotation,
   keyRecordOf,
-} from "../../daemons/key-record.ts";
-import { isDue } from "../../daemons/key-rotation.ts";
+} from "../../daemons/keys/key-record.ts";
+import { isDue } from "../../daemons/keys/key-rotation.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { apps } from "../for-steps/names.ts";

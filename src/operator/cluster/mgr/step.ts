@@ -3,7 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { mgrMetadata, mgrStat, sinceMgrChange } from "../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
-import { commitBeforeStart } from "../../daemons/key-rotation.ts";
+import { commitBeforeStart } from "../../daemons/keys/key-rotation.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { named } from "../../daemons/lookups.ts";
 import { isReady, isSettled, newestRunning, runningSince } from "../../daemons/pod/pods.ts";

@@ -6,7 +6,7 @@ import {
   type Named,
 } from "../../../library/kube/index.ts";
 import type { BuiltImage } from "../../daemons/image/daemon-images.ts";
-import { keyIdAnnotation, keyRecordAnnotation } from "../../daemons/key-record.ts";
+import { keyIdAnnotation, keyRecordAnnotation } from "../../daemons/keys/key-record.ts";
 import { appLabels, daemonLabels } from "../../daemons/labels.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import { daemonDeployment } from "../../daemons/pod/daemon-deployment.ts";

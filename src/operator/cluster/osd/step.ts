@@ -1,7 +1,7 @@
 import type { OsdMap } from "../../ceph/commands/osd.ts";
 import { imageFor } from "../../daemons/image/plan-versions.ts";
 import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
-import { keyTypeOf } from "../../daemons/key-type.ts";
+import { keyTypeOf } from "../../daemons/keys/key-type.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { withOsdId } from "../../daemons/lookups.ts";
 import { sharedHostnames } from "../../daemons/pod/shared-hostnames.ts";

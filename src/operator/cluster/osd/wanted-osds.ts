@@ -1,5 +1,5 @@
 import { osdDump } from "../../ceph/commands/osd.ts";
-import type { Rotation } from "../../daemons/key-rotation.ts";
+import type { Rotation } from "../../daemons/keys/key-rotation.ts";
 import { appOf } from "../../daemons/labels.ts";
 import type { DaemonContext } from "../../daemons/pod/context.ts";
 import type { WantedDaemon } from "../../daemons/rollout/roll-out.ts";

@@ -5,8 +5,12 @@ import {
   type ResourceRequirements,
 } from "../../../library/kube/index.ts";
 import type { OsdMap, OsdMapEntry } from "../../ceph/commands/osd.ts";
-import { keyIdAnnotation, keyRecordAnnotation, keyRecordOf } from "../../daemons/key-record.ts";
-import { isDue, type Rotation } from "../../daemons/key-rotation.ts";
+import {
+  keyIdAnnotation,
+  keyRecordAnnotation,
+  keyRecordOf,
+} from "../../daemons/keys/key-record.ts";
+import { isDue, type Rotation } from "../../daemons/keys/key-rotation.ts";
 import { lookupBy, onceFor, withOsdId } from "../../daemons/lookups.ts";
 import { claimLabels, claimNamesOf, type OsdClaims } from "./osd-claims.ts";
 

@@ -15,7 +15,7 @@ import { type DaemonImage, daemonImages } from "../../daemons/image/daemon-image
 import { lastingTypes } from "../../daemons/image/lasting-types.ts";
 import { isUpdate, runningImage, type VersionPlan } from "../../daemons/image/plan-versions.ts";
 import { requestedImageOf } from "../../daemons/image/requested-image.ts";
-import { rotationOf } from "../../daemons/key-rotation.ts";
+import { rotationOf } from "../../daemons/keys/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../daemons/labels.ts";
 import { jobAnswer } from "../../daemons/pod/job-container.ts";
 import { sayWithoutMds } from "../../reconciler/health/explain.ts";

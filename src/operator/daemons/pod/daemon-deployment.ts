@@ -1,7 +1,7 @@
 import type { Container, Deployment, Named, PodSpec, Volume } from "../../../library/kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
-import { keyAnnotations } from "../key-record.ts";
+import { keyAnnotations } from "../keys/key-record.ts";
 import { cephVersionLabel, daemonSelector } from "../labels.ts";
 import type { DaemonContext } from "./context.ts";
 import { withHostAccess } from "./host-access.ts";

@@ -1,5 +1,5 @@
 import type { FieldChange } from "../../../library/kube/index.ts";
-import { keyIdAnnotation, keyRecordAnnotation } from "../key-record.ts";
+import { keyIdAnnotation, keyRecordAnnotation } from "../keys/key-record.ts";
 
 /** The parts of a Pod's template, each with its fields. The first that fits counts. */
 const parts = [

@@ -3,7 +3,7 @@
 import { Deployment } from "../../../library/kube/index.ts";
 import { heldBy } from "../daemon-state.ts";
 import { mapSomeAtOnce } from "../in-portions.ts";
-import { keyIdOf } from "../key-record.ts";
+import { keyIdOf } from "../keys/key-record.ts";
 import { type FitFields, unfitTrouble } from "../trouble/say-misfit.ts";
 import type { Trouble } from "../trouble/trouble.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";

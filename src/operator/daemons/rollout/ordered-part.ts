@@ -1,6 +1,6 @@
 import type { Deployment } from "../../../library/kube/index.ts";
 import { imageOfDeployment } from "../image/daemon-images.ts";
-import { keyIdOf } from "../key-record.ts";
+import { keyIdOf } from "../keys/key-record.ts";
 import { daemonContainer } from "../pod/daemon-container.ts";
 import { networksAnnotation } from "../pod/multus.ts";
 

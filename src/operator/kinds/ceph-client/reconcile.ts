@@ -8,16 +8,16 @@ import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authCaps, authGet, authGetOrCreate } from "../../ceph/commands/auth.ts";
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { monDump } from "../../ceph/commands/mon.ts";
-import { explainObstacle } from "../../daemons/explain-rotation.ts";
 import { laterImages } from "../../daemons/image/later-images.ts";
-import { generationOf } from "../../daemons/key-record.ts";
-import { keySupport } from "../../daemons/key-rotation.ts";
+import { explainObstacle } from "../../daemons/keys/explain-rotation.ts";
+import { generationOf } from "../../daemons/keys/key-record.ts";
+import { keySupport } from "../../daemons/keys/key-rotation.ts";
 import {
   type Rotatable,
   recordFirstKey,
   rotateUserKey,
   type UserKey,
-} from "../../daemons/rotate-user-key.ts";
+} from "../../daemons/keys/rotate-user-key.ts";
 import type { OwnStatus } from "../../reconciler/child-work.ts";
 import { handOut } from "../../reconciler/hand-out.ts";
 import { olderOf } from "../../reconciler/older-of.ts";

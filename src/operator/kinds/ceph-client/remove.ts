@@ -4,7 +4,7 @@ import { CephClient, userOf } from "../../api/ceph-client/ceph-client.ts";
 import { isReservedUser } from "../../api/ceph-client/is-reserved-user.ts";
 import { type AuthEntry, authCaps, authGet, authRemove } from "../../ceph/commands/auth.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
-import { removeKeyRecord } from "../../daemons/rotate-user-key.ts";
+import { removeKeyRecord } from "../../daemons/keys/rotate-user-key.ts";
 import { hasFinalizer } from "../../reconciler/deletion/finalizer.ts";
 import {
   deletionOf,

@@ -13,19 +13,19 @@ import {
   explainAway,
   type InCeph,
 } from "../../daemons/daemon-view.ts";
-import { ensureDaemonKey } from "../../daemons/ensure-daemon-key.ts";
 import {
   type BuiltImage,
   daemonFinder,
   imageOfDeployment,
 } from "../../daemons/image/daemon-images.ts";
-import { type KeyGenerations, withRecords } from "../../daemons/key-record.ts";
+import { ensureDaemonKey } from "../../daemons/keys/ensure-daemon-key.ts";
+import { type KeyGenerations, withRecords } from "../../daemons/keys/key-record.ts";
 import {
   type CurrentKey,
   commitBeforeStart,
   type RotationFacts,
-} from "../../daemons/key-rotation.ts";
-import { keyTypeOf } from "../../daemons/key-type.ts";
+} from "../../daemons/keys/key-rotation.ts";
+import { keyTypeOf } from "../../daemons/keys/key-type.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
 import { isUnmanaged } from "../../daemons/pod/asleep.ts";
 import { keepingSleepers } from "../../daemons/pod/budget.ts";

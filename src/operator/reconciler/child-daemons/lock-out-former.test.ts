@@ -24,8 +24,8 @@ import {
   restartAnnotation,
   restartTimeFor,
   rivalsOf,
-} from "../../daemons/former-process.ts";
-import { keyIn } from "../../daemons/key-rotation.ts";
+} from "../../daemons/keys/former-process.ts";
+import { keyIn } from "../../daemons/keys/key-rotation.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { isReady, runningSince } from "../../daemons/pod/pods.ts";
 

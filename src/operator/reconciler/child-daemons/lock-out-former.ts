@@ -9,16 +9,16 @@ import {
 } from "../../../library/kube/index.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { type AuthEntry, authCommitPending, authGet } from "../../ceph/commands/auth.ts";
-import { daemonKeySecret } from "../../daemons/daemon-key-secret.ts";
 import { stateOf } from "../../daemons/daemon-state.ts";
+import { daemonKeySecret } from "../../daemons/keys/daemon-key-secret.ts";
 import {
   decideRemedy,
   type Rivals,
   restartAnnotation,
   restartTimeFor,
   rivalsOf,
-} from "../../daemons/former-process.ts";
-import { nextKey } from "../../daemons/key-rotation.ts";
+} from "../../daemons/keys/former-process.ts";
+import { nextKey } from "../../daemons/keys/key-rotation.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
 import { type Restart, whyNotRestart } from "../../daemons/rollout/guards.ts";
 import type { RolloutWorld } from "../../daemons/rollout/world.ts";

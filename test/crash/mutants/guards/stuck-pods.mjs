@@ -30,7 +30,7 @@ export const mutants = [
       "",
     ],
   ]),
-  ...inFile("src/operator/daemons/former-process.ts", lockedOut, [
+  ...inFile("src/operator/daemons/keys/former-process.ts", lockedOut, [
     [
       "former-key-ends-without-a-successor",
       "until the mons list",

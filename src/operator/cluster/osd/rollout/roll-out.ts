@@ -13,7 +13,7 @@ import { unlessAbsent } from "../../../ceph/or-undefined.ts";
 import { isClean } from "../../../ceph/pg-state.ts";
 import { availabilitySince } from "../../../daemons/daemon-state.ts";
 import type { BuiltImage } from "../../../daemons/image/daemon-images.ts";
-import { nextKey, type Rotation } from "../../../daemons/key-rotation.ts";
+import { nextKey, type Rotation } from "../../../daemons/keys/key-rotation.ts";
 import { appOf } from "../../../daemons/labels.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { daemonRunsSince } from "../../../daemons/pod/daemon-container.ts";

@@ -3,9 +3,9 @@ import {
   type KubeReader,
   type ObjectMeta,
   Secret,
-} from "../../library/kube/index.ts";
-import { parseJson } from "../text.ts";
-import type { BuildContext } from "./pod/context.ts";
+} from "../../../library/kube/index.ts";
+import { parseJson } from "../../text.ts";
+import type { BuildContext } from "../pod/context.ts";
 
 /**
  * The generation of a key, in the form of Rook's `status.cephx`. Ceph keeps none, so the operator

@@ -2,12 +2,12 @@
 // mons list only one process of a name, and drop the other one. That one starts itself again and
 // displaces the first, without end. It has to log in for that, so a new key ends the fight.
 
-import type { Deployment, Node, Pod, Stored } from "../../library/kube/index.ts";
-import { keyCreatedAt } from "../ceph/cephx-key.ts";
-import type { AuthEntry } from "../ceph/commands/auth.ts";
-import { named, selectedBy } from "./lookups.ts";
-import { hasEnded, presentPods, runningSince } from "./pod/pods.ts";
-import { isNodeReady } from "./pod/schedulable-nodes.ts";
+import type { Deployment, Node, Pod, Stored } from "../../../library/kube/index.ts";
+import { keyCreatedAt } from "../../ceph/cephx-key.ts";
+import type { AuthEntry } from "../../ceph/commands/auth.ts";
+import { named, selectedBy } from "../lookups.ts";
+import { hasEnded, presentPods, runningSince } from "../pod/pods.ts";
+import { isNodeReady } from "../pod/schedulable-nodes.ts";
 
 /** The annotation of a Pod's template with which `kubectl rollout restart` replaces the Pod. */
 export const restartAnnotation = "kubectl.kubernetes.io/restartedAt";

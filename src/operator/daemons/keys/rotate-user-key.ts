@@ -1,16 +1,16 @@
 import { createHash } from "node:crypto";
-import type { KeySettings } from "../api/shared/key-settings.ts";
-import type { Ceph } from "../ceph/ceph.ts";
-import { CephError } from "../ceph/ceph-error.ts";
-import { type CephxKeyType, cephxKeyType } from "../ceph/cephx-key.ts";
-import { authRotate } from "../ceph/commands/auth.ts";
+import type { KeySettings } from "../../api/shared/key-settings.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { CephError } from "../../ceph/ceph-error.ts";
+import { type CephxKeyType, cephxKeyType } from "../../ceph/cephx-key.ts";
+import { authRotate } from "../../ceph/commands/auth.ts";
 import {
   configKeyExists,
   configKeyGet,
   configKeyRemove,
   configKeySet,
-} from "../ceph/commands/config-key.ts";
-import type { KeyringEntry } from "../ceph/keyring.ts";
+} from "../../ceph/commands/config-key.ts";
+import type { KeyringEntry } from "../../ceph/keyring.ts";
 import { generationOf, type KeyRecord, keyRecordOf, recordOrRooks } from "./key-record.ts";
 
 /**

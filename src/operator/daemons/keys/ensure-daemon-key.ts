@@ -6,12 +6,12 @@ import {
   type KubeObject,
   type ObjectMeta,
   Secret,
-} from "../../library/kube/index.ts";
-import type { Ceph } from "../ceph/ceph.ts";
-import { type CephxKeyType, makeCephxKey } from "../ceph/cephx-key.ts";
-import { authCaps, authGet, authImport } from "../ceph/commands/auth.ts";
+} from "../../../library/kube/index.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { type CephxKeyType, makeCephxKey } from "../../ceph/cephx-key.ts";
+import { authCaps, authGet, authImport } from "../../ceph/commands/auth.ts";
+import type { CappedDaemonType } from "../daemon-type.ts";
 import { daemonKeySecret } from "./daemon-key-secret.ts";
-import type { CappedDaemonType } from "./daemon-type.ts";
 import { withRecord } from "./key-record.ts";
 import {
   type CurrentKey,

@@ -1,8 +1,8 @@
-import { knowsAes256k } from "../ceph/ceph-version.ts";
-import type { CephxKeyType } from "../ceph/cephx-key.ts";
-import type { CephImage } from "./image/daemon-images.ts";
-import { oldestImage, type VersionPlan } from "./image/plan-versions.ts";
-import type { DaemonContext } from "./pod/context.ts";
+import { knowsAes256k } from "../../ceph/ceph-version.ts";
+import type { CephxKeyType } from "../../ceph/cephx-key.ts";
+import type { CephImage } from "../image/daemon-images.ts";
+import { oldestImage, type VersionPlan } from "../image/plan-versions.ts";
+import type { DaemonContext } from "../pod/context.ts";
 
 /** What determines which Ceph versions have to understand a key. */
 interface KeyUsers {

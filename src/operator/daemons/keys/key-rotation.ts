@@ -1,19 +1,26 @@
-import { type Deployment, type KubeReader, namespaceOf, Secret } from "../../library/kube/index.ts";
-import type { KeySettings } from "../api/shared/key-settings.ts";
-import type { Ceph } from "../ceph/ceph.ts";
-import { formatCephVersion, knowsAes256k, rotatesKeys } from "../ceph/ceph-version.ts";
-import type { CephxKeyType } from "../ceph/cephx-key.ts";
+import {
+  type Deployment,
+  type KubeReader,
+  namespaceOf,
+  Secret,
+} from "../../../library/kube/index.ts";
+import type { KeySettings } from "../../api/shared/key-settings.ts";
+import type { Ceph } from "../../ceph/ceph.ts";
+import { formatCephVersion, knowsAes256k, rotatesKeys } from "../../ceph/ceph-version.ts";
+import type { CephxKeyType } from "../../ceph/cephx-key.ts";
 import {
   type AuthEntry,
   authCommitPending,
   authGet,
   authPendingKey,
-} from "../ceph/commands/auth.ts";
-import { readCiphers, setCipher } from "../ceph/commands/ciphers.ts";
-import type { CephVersions } from "../ceph/commands/cluster.ts";
-import { versionsOf } from "../ceph/daemons-at-version.ts";
-import { parseKeyring } from "../ceph/keyring.ts";
-import type { VersionPlan } from "./image/plan-versions.ts";
+} from "../../ceph/commands/auth.ts";
+import { readCiphers, setCipher } from "../../ceph/commands/ciphers.ts";
+import type { CephVersions } from "../../ceph/commands/cluster.ts";
+import { versionsOf } from "../../ceph/daemons-at-version.ts";
+import { parseKeyring } from "../../ceph/keyring.ts";
+import type { VersionPlan } from "../image/plan-versions.ts";
+import { hasOnlyNewPods } from "../pod/pods.ts";
+import type { DeploymentChange } from "../rollout/roll-out.ts";
 import {
   generationOf,
   type KeyRecord,
@@ -22,8 +29,6 @@ import {
   recordIn,
   recordOrRooks,
 } from "./key-record.ts";
-import { hasOnlyNewPods } from "./pod/pods.ts";
-import type { DeploymentChange } from "./rollout/roll-out.ts";
 
 /**
  * Why no key is rotated now. `tooOld`: the wanted version of Ceph cannot do it. `update`: an update

@@ -17,7 +17,7 @@ interface Wait {
   triggeredAt: number;
 }
 
-/** The slowest poll of an object without an interval, in milliseconds. */
+/** The slowest poll in milliseconds. A repair that no watch reports is noticed within this time. */
 const slowestMs = 60_000;
 
 /** Decides when an object gets its next pass. What it remembers only delays polls. */
@@ -56,8 +56,7 @@ export function createPace(clock: Clock): Pace {
         waits.delete(key);
         return earliest([requeueAfterMs, intervalMs]);
       }
-      const longestMs = intervalMs > 0 ? intervalMs : slowestMs;
-      const slowedMs = Math.min(longestMs, leastDelayMs(key, poll.finding));
+      const slowedMs = Math.min(slowestMs, leastDelayMs(key, poll.finding));
       return earliest([Math.max(requeueAfterMs, slowedMs), poll.deadlineMs ?? 0, intervalMs]);
     },
   };

@@ -16,8 +16,8 @@ export interface Result {
   readonly requeueAfterMs?: number;
   /**
    * Makes `requeueAfterMs` a poll, which slows down while `finding` stays the same: to a
-   * sixtieth of that time, and at most to the object's interval or else a minute. After a trigger,
-   * it is quick again for a while. A pass still comes after `deadlineMs`.
+   * sixtieth of that time, and at most to a minute or the object's shorter interval. After a
+   * trigger, it is quick again for a while. A pass still comes after `deadlineMs`.
    */
   readonly poll?: { readonly finding: string; readonly deadlineMs?: number };
 }

@@ -63,6 +63,14 @@ describe("a poll", () => {
     expect(await passesIn(10 * minute)).toHaveLength(20);
   });
 
+  test("comes once a minute after hours, although the interval is longer", async () => {
+    const { clock, passesIn } = await start(() => poll(), { intervalMs: hour });
+
+    await clock.advance(5 * hour);
+
+    expect(await passesIn(10 * minute)).toHaveLength(10);
+  });
+
   test("keeps its pace while the finding changes, and so does a plain delay", async () => {
     const progressing = await start((_, { clock }) =>
       poll(`${Math.floor(clock.now() / minute)} %`),

@@ -8,6 +8,7 @@ export type {
   WorkQueueOptions,
   WorkQueueState,
 } from "./controller/work-queue.ts";
+export { electionPatienceMs } from "./election/leader-election.ts";
 export { microTime } from "./election/lease-record.ts";
 export type { KubeEventRecorder, KubeEventRecorderOptions } from "./events/kube-event-recorder.ts";
 export { describeChange } from "./logging/describe-change.ts";
@@ -29,3 +30,4 @@ export { buildCrd, type CrdParts, type PrinterColumn } from "./program/crd.ts";
 export { describeOperator, type ManifestOptions, manifestsOf } from "./program/manifests.ts";
 export { type Structural, toStructural } from "./program/structural-schema.ts";
 export * from "./public.ts";
+export { StepTimeoutError } from "./steps/step-runner.ts";

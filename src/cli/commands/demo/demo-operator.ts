@@ -13,7 +13,7 @@ export interface DemoOperator {
   start(): void;
   /**
    * Cuts the operator off from Kubernetes and Ceph, also in the middle of a pass. Unlike a killed
-   * process, it still releases its Lease, which saves the next one 15 s.
+   * process, it still releases its Lease, which saves the next one 18 s.
    */
   kill(): Promise<void>;
   /** Resolves to the reason if an operator ends without a kill. */

@@ -19,6 +19,7 @@ import {
 import {
   createRuntimeMetrics,
   createWinstonLogger,
+  electionPatienceMs,
   type MetricsText,
   registerProcessMetrics,
   startHealthServer,
@@ -53,12 +54,6 @@ const configFolder = "/var/lib/rook";
  * little-endian number.
  */
 const cephxKey = /(?<![A-Za-z0-9+/])A[Qg][A-D][A-Za-z0-9+/]{35,}={0,2}/;
-
-/**
- * Milliseconds after which a renewal of the Lease tries another connection: the server behind the
- * last one may have lost its power.
- */
-const electionPatienceMs = 4_000;
 
 /**
  * Runs the operator until `stop` aborts: caches, leader election, controllers, health and metrics.

@@ -8,6 +8,7 @@ import { createFakeKube, type FakeKube } from "../../simkube/api/fake-kube.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import {
   createLeaderElection,
+  electionPatienceMs,
   type LeaderElection,
   type LeaderElectionOptions,
 } from "./leader-election.ts";
@@ -61,7 +62,7 @@ describe("leader election", () => {
     expect(await member("a").acquire(never)).toBe(true);
     expect(await lease()).toEqual({
       holderIdentity: "a",
-      leaseDurationSeconds: 15,
+      leaseDurationSeconds: 18,
       acquireTime: microTime(clock.now()),
       renewTime: microTime(clock.now()),
       leaseTransitions: 0,
@@ -86,7 +87,7 @@ describe("leader election", () => {
     const { clock, member, lease } = setUp();
     await member("a").acquire(never);
     const b = watch(member("b").acquire(never));
-    await clock.advance(14_000);
+    await clock.advance(17_000);
     expect(b.value).toBeUndefined();
     await clock.advance(3_000);
     expect(b.value).toBe(true);
@@ -146,7 +147,7 @@ describe("leader election", () => {
     const b = watch(member("b", { clock: jumping }).acquire(never));
     await clock.advance(1_000);
     jumping.jump(-3_600_000);
-    await clock.advance(9_000);
+    await clock.advance(12_000);
     expect([end.value, b.value]).toEqual(["lost", undefined]);
     await clock.advance(7_000);
     expect(b.value).toBe(true);
@@ -194,8 +195,8 @@ describe("leader election", () => {
     let lostAt = 0;
     void a.hold(never).then(() => (lostAt = clock.now()));
     kube.intercept(() => new KubeError("serverError", "not now"));
-    await clock.advance(15_000);
-    expect(lostAt - start).toBe(10_000);
+    await clock.advance(18_000);
+    expect(lostAt - start).toBe(13_000);
   });
 
   test("reports lost in time even if the server does not answer at all", async () => {
@@ -210,7 +211,7 @@ describe("leader election", () => {
     await a.acquire(never);
     silent = true;
     const end = watch(a.hold(never));
-    await clock.advance(9_999);
+    await clock.advance(12_999);
     expect(end.value).toBeUndefined();
     await clock.advance(1);
     expect(end.value).toBe("lost");
@@ -236,8 +237,9 @@ describe("leader election", () => {
       create: (kind, object) => kube.create(kind, object),
       update: async (kind, object) => {
         const answer = answers.shift();
-        if (answer !== undefined) await clock.sleep(3_900);
-        if (answer === "fails") throw new KubeError("unreachable", "no data for 4 s");
+        if (answer !== undefined)
+          await clock.sleep(answer === "fails" ? electionPatienceMs : 4_400);
+        if (answer === "fails") throw new KubeError("unreachable", "no data for 6.5 s");
         return kube.update(kind, object);
       },
     };
@@ -304,5 +306,73 @@ describe("leader election", () => {
     kube.clearWrites();
     await clock.advance(60_000);
     expect(kube.writes()).toHaveLength(30);
+  });
+});
+
+describe("leader election beside a slow API server", () => {
+  /** A client whose requests take effect at once, and whose answers come after `msOf` the verb. */
+  function answeringLate(
+    { kube, clock }: World,
+    msOf: (verb: "get" | "write") => number,
+  ): LeaderElectionOptions["kube"] {
+    const late = <T>(verb: "get" | "write", answer: Promise<T>) =>
+      answer.finally(() => clock.sleep(msOf(verb)));
+    return {
+      get: (kind, at) => late("get", kube.get(kind, at)),
+      create: (kind, object) => late("write", kube.create(kind, object)),
+      update: (kind, object) => late("write", kube.update(kind, object)),
+    };
+  }
+
+  test.each([5_000, 6_400])("acquires and keeps the Lease with answers after %i ms", async (ms) => {
+    const world = setUp();
+    const a = world.member("a", { kube: answeringLate(world, () => ms) });
+    const end = watch(a.acquire(never).then(() => a.hold(never)));
+    await world.clock.advance(15_000);
+    const b = watch(world.member("b").acquire(never));
+
+    await world.clock.advance(600_000);
+
+    expect([end.value, b.value]).toEqual([undefined, undefined]);
+    expect((await world.lease()).holderIdentity).toBe("a");
+  });
+
+  test("does not lead if the answer to its claim comes after another has taken over", async () => {
+    const world = setUp();
+    const kube = answeringLate(world, (verb) => (verb === "write" ? 30_000 : 0));
+    const a = watch(world.member("a", { kube }).acquire(never));
+    await world.clock.advance(1_000);
+    const b = world.member("b");
+    void b.acquire(never).then(() => b.hold(never));
+
+    await world.clock.advance(60_000);
+
+    expect((await world.lease()).holderIdentity).toBe("b");
+    expect(a.value).toBeUndefined();
+  });
+
+  test("counts its deadline from the sending of a renewal, not from the late answer", async () => {
+    const world = setUp();
+    const delays = [0, 10_000];
+    const a = world.member("a", {
+      kube: answeringLate(world, (verb) => (verb === "get" ? 0 : (delays.shift() ?? 3_600_000))),
+    });
+    const end = watch(a.acquire(never).then(() => a.hold(never)));
+
+    // the renewal that succeeds is sent after 2 s
+    await world.clock.advance(14_999);
+    expect(end.value).toBeUndefined();
+    await world.clock.advance(1);
+    expect(end.value).toBe("lost");
+  });
+
+  test("leaves the Lease to others while its answers are too slow to keep it", async () => {
+    const world = setUp();
+    const a = watch(world.member("a", { kube: answeringLate(world, () => 7_000) }).acquire(never));
+
+    await world.clock.advance(600_000);
+
+    expect(a.value).toBeUndefined();
+    expect(world.kube.writes()).toEqual([]);
   });
 });

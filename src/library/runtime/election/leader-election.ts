@@ -19,21 +19,19 @@ export interface LeaderElectionOptions {
   name: string;
   /** The identity of this process, which no other process may ever have used. */
   identity: string;
-  /** How long other processes wait after the last renewal before they take over; 15 s if absent. */
+  /** How long other processes wait after the last renewal before they take over; 18 s if absent. */
   leaseDurationMs?: number;
   /**
-   * How long a leader keeps trying to renew before it steps down; must be shorter than the lease
-   * duration; 10 s if absent.
+   * How long after sending its last successful renewal a leader steps down; must be shorter than
+   * the lease duration. If absent, 13 s, and at least 5 s less than that duration. The time covers
+   * that renewal and the next one, so each must take less than half of it.
    */
   renewDeadlineMs?: number;
   /**
    * Interval between attempts to become leader; 2 s if absent. After a failed renewal, half of it.
    */
   retryPeriodMs?: number;
-  /**
-   * Interval between successful renewals; 2 s if absent, which leaves time for two attempts of 4 s
-   * each before the deadline.
-   */
+  /** Interval from the sending of a successful renewal to the next renewal; 2 s if absent. */
   renewIntervalMs?: number;
   /** Called when this process becomes leader and when it stops being leader. */
   onChange?: (isLeader: boolean) => void;
@@ -51,7 +49,7 @@ export interface LeaderElectionOptions {
 export interface LeaderElection {
   /**
    * Resolves to true when this process becomes leader, or to false if `signal` aborts first.
-   * Failures are logged and retried.
+   * Failures are logged and retried. While the server is too slow for renewals, nobody leads.
    */
   acquire(signal: AbortSignal): Promise<boolean>;
   /**
@@ -68,6 +66,18 @@ export interface LeaderElection {
 
 type Attempt = "held" | "byAnother" | "failed";
 
+const usualRenewDeadlineMs = 13_000;
+
+/** Milliseconds between the moment when a leader steps down and when another may take over. */
+const stepDownMarginMs = 5_000;
+
+/**
+ * The `patienceMs` for an election's HTTP client. An answer that takes longer cannot keep the
+ * Lease. The time that is left suffices to try another connection, in case the server behind this
+ * one has lost its power.
+ */
+export const electionPatienceMs = usualRenewDeadlineMs / 2;
+
 /**
  * Creates a member of the election, which is idle until `acquire`.
  *
@@ -79,19 +89,20 @@ type Attempt = "held" | "byAnother" | "failed";
 export function createLeaderElection(options: LeaderElectionOptions): LeaderElection {
   const { kube, clock, random, namespace, name, identity, onChange } = options;
   const {
-    leaseDurationMs = 15_000,
-    renewDeadlineMs = 10_000,
+    leaseDurationMs = usualRenewDeadlineMs + stepDownMarginMs,
+    renewDeadlineMs = Math.min(usualRenewDeadlineMs, leaseDurationMs - stepDownMarginMs),
     retryPeriodMs = 2_000,
     renewIntervalMs = 2_000,
   } = options;
-  if (renewDeadlineMs >= leaseDurationMs)
-    throw new RangeError("renewDeadlineMs must be less than leaseDurationMs");
+  if (renewDeadlineMs <= 0 || renewDeadlineMs >= leaseDurationMs)
+    throw new RangeError("renewDeadlineMs must be positive, and less than leaseDurationMs");
   const log = options.log.child({ lease: `${namespace}/${name}`, identity });
   const claim = createLeaseClaim({
     kube,
     clock,
     key: { namespace, name },
     timing: { identity, leaseDurationMs },
+    slowestAnswerMs: renewDeadlineMs / 2,
   });
   let leads = false;
 
@@ -121,10 +132,10 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       return false;
     },
     hold: async (signal) => {
-      let delayMs = renewIntervalMs;
+      let dueAt = claim.renewedAt() + renewIntervalMs;
       for (;;) {
         const deadline = claim.renewedAt() + renewDeadlineMs;
-        await pause(clock, Math.min(delayMs, Math.max(0, deadline - monotonicMs(clock))), signal);
+        await pause(clock, Math.max(0, Math.min(dueAt, deadline) - monotonicMs(clock)), signal);
         if (signal.aborted) return "stopped";
         const startedAt = monotonicMs(clock);
         const result = startedAt >= deadline ? "failed" : await answerBy(clock, deadline, renew);
@@ -133,11 +144,9 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
           log.error("Lost the Lease", { holder: claim.seen()?.spec?.holderIdentity });
           return "lost";
         }
-        // twice as often as a standby; an attempt that failed slowly has waited already
-        delayMs =
-          result === "held"
-            ? renewIntervalMs
-            : Math.max(0, retryPeriodMs / 2 - (monotonicMs(clock) - startedAt));
+        // A slow attempt has waited already. After a failure, a leader tries twice as often as a
+        // standby.
+        dueAt = startedAt + (result === "held" ? renewIntervalMs : retryPeriodMs / 2);
       }
     },
     release: async () => {

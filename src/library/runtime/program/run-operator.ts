@@ -12,6 +12,7 @@ import { credentialsFrom } from "../../kube/credentials/library-credentials.ts";
 import type { Kube } from "../../kube/kube.ts";
 import { isKubeError } from "../../kube/kube-error.ts";
 import { groupOf, type Kind } from "../../kube/object.ts";
+import { electionPatienceMs } from "../election/leader-election.ts";
 import { createWinstonLogger } from "../logging/logging.ts";
 import {
   type ControllerManager,
@@ -66,9 +67,6 @@ const flags = {
 } as const;
 
 type Flags = ReturnType<typeof parseArgs<{ options: typeof flags }>>["values"];
-
-/** Milliseconds after which a renewal of the Lease tries another connection. */
-const electionPatienceMs = 4_000;
 
 /**
  * The main function of an operator. It reads the command line (see `--help`), finds the cluster as

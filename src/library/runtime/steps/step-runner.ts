@@ -1,4 +1,5 @@
 import type { Logger } from "../../kube/logger.ts";
+import { isOutOfTime } from "../controller/reconciler.ts";
 import type { PassLogger } from "../logging/pass-logger.ts";
 import type { StepOutcome } from "./outcome.ts";
 
@@ -24,7 +25,8 @@ export interface StepRunner<Reason extends string = string> {
    * Runs a step; await it before the next. An error of the step becomes its outcome, so the later
    * steps still run. `name` appears in the log and the message of that error.
    *
-   * @throws the step's error if it ends the whole pass, and the signal's if the pass was aborted
+   * @throws the step's error if it ends the whole pass, and the signal's if the pass was stopped.
+   *   At the time limit, it throws a `TimeoutError` that names the step.
    */
   readonly run: <Found = never>(
     name: string,
@@ -40,6 +42,21 @@ export interface StepRunner<Reason extends string = string> {
   readonly report: (result: StepOutcome<Reason> | StepResult<never, Reason>) => void;
   /** The results so far, as the steps have returned them, in the order for the status. */
   readonly results: () => readonly StepResult<unknown, Reason | "StepFailed">[];
+}
+
+/**
+ * The pass has reached its time limit at this step. Its `cause` is what the step has thrown.
+ *
+ * @example const step = error instanceof StepTimeoutError ? error.step : undefined;
+ */
+export class StepTimeoutError extends Error {
+  override readonly name = "TimeoutError";
+  readonly step: string;
+
+  constructor(step: string, { reason }: AbortSignal, cause: unknown) {
+    super(`${(reason as Error).message}, and ended at the step "${step}"`, { cause });
+    this.step = step;
+  }
 }
 
 /**
@@ -68,10 +85,11 @@ export function createStepRunner<Reason extends string = string>({
 }): StepRunner<Reason> {
   const results: StepResult<unknown, Reason | "StepFailed">[] = [];
   const attempt = async <Found>(name: string, step: Step<Found, Reason>) => {
-    signal.throwIfAborted();
     try {
+      signal.throwIfAborted();
       return asResult(await step());
     } catch (error) {
+      if (isOutOfTime(signal)) throw new StepTimeoutError(name, signal, error);
       if (signal.aborted) throw error;
       return { outcome: await onError(error, name) };
     }

@@ -7,6 +7,7 @@ import {
   type Request,
   type Result,
   removeFinalizer,
+  StepTimeoutError,
   summarizeSteps,
   withPassAfter,
 } from "../../library/runtime/index.ts";
@@ -142,9 +143,11 @@ async function work<T extends ManagedObject, Own extends string>(
  * so would keep an outdated status.
  */
 function outOfTime<T extends ManagedObject>({ metadata }: T, error: unknown): Worked<T> {
-  if (error instanceof ObjectGoneError) throw error;
-  const message =
-    "The operator's pass has reached its time limit, and the next one goes on; if this lasts, check that Ceph and Kubernetes answer";
+  const isInStep = error instanceof StepTimeoutError;
+  const cause = isInStep ? error.cause : error;
+  if (cause instanceof ObjectGoneError) throw cause;
+  const where = isInStep ? `at the step "${error.step}"` : "outside its steps";
+  const message = `The operator's pass has reached its time limit ${where}, and the next one gets more time, up to 8 minutes; if this lasts, check that Ceph and Kubernetes answer`;
   const isDeleting = metadata.deletionTimestamp !== undefined;
   return {
     outcomes: [withDeadline(waiting("StepFailed", message), recheck.moreWork)],

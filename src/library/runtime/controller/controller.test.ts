@@ -6,7 +6,12 @@ import { KubeError } from "../../kube/kube-error.ts";
 import type { LogFields, Logger } from "../../kube/logger.ts";
 import { createVirtualClock, type VirtualClock } from "../../simkube/virtual-clock.ts";
 import { createRuntimeMetrics } from "../metrics/metrics.ts";
-import { type Controller, type ControllerOptions, createController } from "./controller.ts";
+import {
+  type Controller,
+  type ControllerOptions,
+  createController,
+  outOfTimeLine,
+} from "./controller.ts";
 import type { Request, Result } from "./reconciler.ts";
 import { TerminalError } from "./terminal-error.ts";
 import { triggerSelf } from "./triggers.ts";
@@ -267,6 +272,40 @@ describe("a controller", () => {
     await clock.advance(5200);
     expect(passes).toEqual(["0 ns/one", "5200 ns/one"]);
     expect(await metric('controller_runtime_reconcile_timeouts_total{controller="test"}')).toBe(1);
+  });
+
+  test("doubles the limit up to 8 minutes while passes reach it, and resets it afterwards", async () => {
+    let hangs = true;
+    const { clock, controller, lines } = setUp((_request, signal) =>
+      hangs ? rejectWhenAborted(signal) : Promise.resolve({}),
+    );
+    const takeLimits = () => lines.splice(0).flatMap(({ fields }) => fields["limitMs"] ?? []);
+    controller.enqueue(one);
+    await clock.advance(1_370_000);
+    expect(controller.health()).toBeUndefined();
+    hangs = false;
+    await clock.advance(60_000);
+    expect(takeLimits()).toEqual([60_000, 120_000, 240_000, 480_000, 480_000]);
+
+    hangs = true;
+    controller.enqueue(one);
+    await clock.advance(61_000);
+
+    expect(takeLimits()).toEqual([60_000]);
+  });
+
+  test("keeps a longer limit while passes need it, and only for their object", async () => {
+    const { clock, controller, lines } = setUp(async (_request, signal) => {
+      await clock.sleep(100_000, signal);
+      return { requeueAfterMs: 1000 };
+    });
+    controller.enqueue(one);
+    await clock.advance(3_600_000);
+    controller.enqueue(two);
+    await clock.advance(600_000);
+
+    const late = lines.filter(({ message }) => message === outOfTimeLine);
+    expect(late.map(({ fields }) => fields["name"])).toEqual(["one", "two"]);
   });
 
   test("reports that it is unhealthy when a pass ignores its signal", async () => {

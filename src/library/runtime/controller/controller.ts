@@ -11,6 +11,7 @@ import type { RuntimeMetrics } from "../metrics/metrics.ts";
 import { createPace } from "./pace.ts";
 import type { Reconciler, Request } from "./reconciler.ts";
 import { TerminalError } from "./terminal-error.ts";
+import { createTimeLimits } from "./time-limits.ts";
 import type { Trigger } from "./triggers.ts";
 import { createWorkQueue, type WorkQueue } from "./work-queue.ts";
 
@@ -46,7 +47,10 @@ export interface ControllerOptions {
    * namespaces wait. No limit if absent.
    */
   maxConcurrentPerNamespace?: number;
-  /** Milliseconds after which the signal of a pass aborts; 60 s if absent. */
+  /**
+   * Milliseconds after which the signal of a pass aborts. If absent, twice the time that the
+   * object's last pass took, at least 60 s and at most 8 minutes.
+   */
   reconcileTimeoutMs?: number;
   backoff?: Backoff;
   /** Rate limit for the retries of all objects together. */
@@ -94,8 +98,6 @@ type PassOutcome =
  * trigger follows once it has caught up.
  */
 const longestAfterConflictMs = 2_000;
-/** A pass that exceeds its time limit by this factor ignores its signal. */
-const stuckFactor = 3;
 
 /**
  * Creates a controller, which is idle until `run`.
@@ -114,7 +116,7 @@ const stuckFactor = 3;
  */
 export function createController(options: ControllerOptions): Controller {
   const { name, reconciler, triggers, intervalFor, clock, random, backoff, rate } = options;
-  const { gatherMs = 0, maxConcurrentReconciles = 100, reconcileTimeoutMs = 60_000 } = options;
+  const { gatherMs = 0, maxConcurrentReconciles = 100 } = options;
   const log = options.log.child({ controller: name });
   const metrics = options.metrics.controller(name, maxConcurrentReconciles);
   const queue = createWorkQueue({
@@ -130,6 +132,7 @@ export function createController(options: ControllerOptions): Controller {
   });
 
   const pace = createPace(clock);
+  const timeLimits = createTimeLimits(clock, options.reconcileTimeoutMs);
   const failureLog = createFailureLog(log, clock);
 
   const enqueue = (request: Request): void => {
@@ -161,19 +164,18 @@ export function createController(options: ControllerOptions): Controller {
     for (let key = await queue.take(); key !== undefined; key = await queue.take()) {
       const request = requestOf(key);
       const startedAt = monotonicMs(clock);
+      const limitMs = timeLimits.begin(key);
       metrics.started();
       const outcome = await passOf((signal) => reconcileOnce(request, signal), {
         abort,
         clock,
-        limitMs: reconcileTimeoutMs,
+        limitMs,
         onLate: () => {
           metrics.timedOut();
-          log.warn(outOfTimeLine, {
-            ...request,
-            limitMs: reconcileTimeoutMs,
-          });
+          log.warn(outOfTimeLine, { ...request, limitMs });
         },
       });
+      timeLimits.end(key);
       const failures = failureLog(request);
       settle({ queue, metrics, log: failures.log }, key, outcome, monotonicMs(clock) - startedAt);
       if (outcome.type !== "stopped" && !isConflicted(outcome)) failures.end();
@@ -199,9 +201,9 @@ export function createController(options: ControllerOptions): Controller {
       await Promise.all(Array.from({ length: maxConcurrentReconciles }, () => work(abort)));
     },
     health: () => {
-      const longestMs = Math.max(0, ...queue.state().runningMs);
-      if (longestMs <= reconcileTimeoutMs * stuckFactor) return undefined;
-      return `A pass of the controller ${name} has run for ${Math.round(longestMs / 1000)} s and ignores its time limit.`;
+      const stuckMs = timeLimits.stuckForMs();
+      if (stuckMs === undefined) return undefined;
+      return `A pass of the controller ${name} has run for ${Math.round(stuckMs / 1000)} s and ignores its time limit.`;
     },
   };
 }

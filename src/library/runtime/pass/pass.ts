@@ -13,6 +13,7 @@ import { logWrites } from "../logging/log-writes.ts";
 import { createPassLogger } from "../logging/pass-logger.ts";
 import { redactMessage } from "../logging/secret-shapes.ts";
 import { isResource } from "../program/resource.ts";
+import { StepTimeoutError } from "../steps/step-runner.ts";
 import { type Children, childrenOf } from "./children.ts";
 import { type Condition, type ConditionUpdate, setCondition } from "./conditions.ts";
 import { damped } from "./damped.ts";
@@ -235,7 +236,7 @@ async function runPass<T extends KubeObject>(
     // without a report, an object whose passes all reach the time limit would keep an outdated
     // status
     const failure = isOutOfTime(signal)
-      ? failureOf(signal.reason)
+      ? failureOf(error instanceof StepTimeoutError ? error : signal.reason)
       : signal.aborted
         ? undefined
         : failureOf(error);

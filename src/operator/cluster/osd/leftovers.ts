@@ -3,6 +3,7 @@
 
 import { Deployment, deleteStored } from "../../../library/kube/index.ts";
 import { hasHadOsd, type OsdMap } from "../../ceph/commands/osd.ts";
+import { parseStamp } from "../../ceph/stamp.ts";
 import { presenceOf } from "../../daemons/daemon-state.ts";
 import { withOsdId } from "../../daemons/lookups.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
@@ -49,6 +50,26 @@ export function nodesToAskAgain(
   if (uuid === undefined) return [];
   return answers
     .filter((answer) => shows(answer, { ...osd, uuid }) && now - answer.findings.at > freshForMs)
+    .map(({ hostname }) => hostname);
+}
+
+/**
+ * The nodes whose answer may be from before one of their OSDs was created again, as after a restore
+ * of etcd: the answer shows an OSD whose successor has run, and has no Deployment.
+ */
+export function findNodesWithReplacedOsds(
+  { dump, answers }: Pick<SuccessorEvidence, "dump" | "answers">,
+  deployed: readonly PlacedOsd[],
+): string[] {
+  const uuids = new Set(deployed.map(({ uuid }) => uuid));
+  const orphans = dump.osds.filter(
+    ({ uuid, up_from, state }) => up_from > 0 && !state.includes("destroyed") && !uuids.has(uuid),
+  );
+  const isReplaced = ({ id, uuid }: { readonly id: number; readonly uuid: string }) =>
+    orphans.some((orphan) => orphan.osd === id && !orphan.uuid.startsWith(uuid));
+  const changedAt = parseStamp(dump.modified) ?? 0;
+  return answers
+    .filter(({ startedAt, findings }) => startedAt <= changedAt && findings.osds.some(isReplaced))
     .map(({ hostname }) => hostname);
 }
 

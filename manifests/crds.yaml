@@ -515,7 +515,7 @@ spec:
                       properties:
                         confirmation:
                           type: string
-                          description: Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time.
+                          description: Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time. To remove the encryption of an OSD, its Deployment also needs the annotation osd.rook.io/decrypt.
                           pattern: ^$|^yes-really-migrate-osds$
                     nearFullRatio:
                       type: number

@@ -53,6 +53,13 @@ export const inputs: readonly Mark[] = [
   },
   {
     place: "annotation",
+    keys: ["osd.rook.io/decrypt"],
+    on: "the Deployment of an OSD",
+    is: "input",
+    says: "that a migration may [remove the encryption of this OSD](../disks/layout.md#remove-the-encryption-of-osds)",
+  },
+  {
+    place: "annotation",
     keys: ["mon.rook.io/replace"],
     on: "the Deployment of a mon",
     is: "input",

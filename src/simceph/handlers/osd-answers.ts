@@ -235,6 +235,7 @@ export function osdMetadata(osd: SimOsd): unknown {
     ceph_release: releaseName(osd.version),
     ceph_version: fullVersion(osd.version),
     ceph_version_short: osd.version,
+    created_at: osd.createdAt === undefined ? "" : stamp(osd.createdAt).replace("+0000", "Z"),
     default_device_class: osd.deviceClass,
     bluestore_bdev_size: String(osd.sizeKib * 1024),
     osd_objectstore: "bluestore",

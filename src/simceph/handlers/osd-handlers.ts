@@ -231,6 +231,7 @@ export function makeOsd(call: SimCall): { osdid: number } {
   const as = { deviceClass: secrets.crush_device_class ?? "hdd", version: call.version };
   const osd =
     known ?? recreated(call, uuid) ?? newOsd(state, uuid, { id: freeId(call, uuid), ...as });
+  if (known === undefined) osd.createdAt = call.now;
   if (secrets.dmcrypt_key !== undefined && known === undefined) {
     state.configKeys.set(passphraseKeyOf(osd), secrets.dmcrypt_key);
     state.entities.set(lockboxOf(osd), {

@@ -238,6 +238,8 @@ export interface SimOsd {
   readonly uuid: string;
   up: boolean;
   in: boolean;
+  /** When `osd new` created it, in milliseconds since 1970; absent for an OSD of an old release. */
+  createdAt?: number;
   /** 0 if it was never up. */
   upFrom: number;
   downAt: number;

@@ -3,11 +3,12 @@
 import { keyOf, Secret } from "../../../src/library/kube/index.ts";
 import { CephBlockPool } from "../../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
 import { forceDeletion } from "../../../src/operator/api/shared/force-deletion.ts";
+import { osdOfDeployment } from "../../../src/operator/cluster/storage/placed-osd.ts";
 import { objectOf } from "../../support/store-objects.ts";
 import { storeData } from "../store-data.ts";
 import { type Choice, edit } from "./months-deeds.ts";
 import { type Errand, type Life, minute } from "./months-life.ts";
-import { inTurn, untilWhole } from "./months-shapes.ts";
+import { deploymentsOf, inTurn, request, untilWhole } from "./months-shapes.ts";
 import { namespace } from "./months-site.ts";
 
 export const vaultToken = {
@@ -42,6 +43,16 @@ function* recreatePool(life: Life, { forMs }: Choice): Errand {
   yield* createPool(life);
 }
 
+/** Annotates the encrypted OSDs that are to be migrated. Some may get their Deployments late. */
+function confirmDecryption(life: Life): void {
+  for (const deployment of deploymentsOf(life, "osd")) {
+    const osd = osdOfDeployment(deployment);
+    if (osd?.isEncrypted !== true || !life.migrating.includes(osd.uuid)) continue;
+    if (deployment.metadata.annotations?.["osd.rook.io/decrypt"] === undefined)
+      request(life, deployment, "osd.rook.io/decrypt", `yes-really-decrypt-osd-${osd.id}`);
+  }
+}
+
 /** The OSDs on claims become encrypted, with their passphrases in Vault, or plain again. */
 function* migrateOsds(life: Life): Errand {
   if (life.site.on !== "claims") return;
@@ -62,7 +73,10 @@ function* migrateOsds(life: Life): Errand {
     },
     storage: { storageClassDeviceSets, migration: { confirmation: "yes-really-migrate-osds" } },
   });
-  yield* untilWhole(life, () => !uuids().some((uuid) => former.includes(uuid)));
+  yield* untilWhole(life, () => {
+    confirmDecryption(life);
+    return !uuids().some((uuid) => former.includes(uuid));
+  });
   life.migrating = [];
 }
 

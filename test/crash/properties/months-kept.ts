@@ -24,23 +24,27 @@ function soundOsdsOf({ ceph, world }: Life): string[] {
   return [...ceph.osds.values()].map(({ uuid }) => uuid).filter((uuid) => onDisks.includes(uuid));
 }
 
-const encryptionOf = ({ cluster }: Life) =>
-  cluster.spec.storage?.storageClassDeviceSets?.some(({ encrypted }) => encrypted === true);
+const asksForEncryption = ({ cluster }: Life) =>
+  cluster.spec.storage?.storageClassDeviceSets?.some(({ encrypted }) => encrypted === true) ===
+  true;
 
 /**
- * Throws as soon as something is gone that exists now. The exceptions are an OSD that the user gives
- * up, and one that the operator has marked out because the restored spec confirms its migration.
+ * Throws as soon as something is gone that exists now. There are two exceptions:
+ *
+ * - an OSD that the user gives up;
+ * - an unencrypted OSD that the operator marks out because the restored spec confirms its
+ *   encryption. As with Rook, that confirmation names no OSD, so it reads like a new one.
  */
 export function watchKept(life: Life): Watcher {
   const data = dataOf(life);
   const osds = soundOsdsOf(life);
-  const encryption = encryptionOf(life);
+  const wereEncrypted = asksForEncryption(life);
   const migrated = new Set<string>();
   return {
     enter: () => {},
     check: () => {
       const isConfirmed = life.cluster.spec.storage?.migration?.confirmation !== undefined;
-      if (isConfirmed && encryptionOf(life) !== encryption)
+      if (isConfirmed && !wereEncrypted && asksForEncryption(life))
         for (const osd of life.ceph.osds.values()) if (osd.up && !osd.in) migrated.add(osd.uuid);
       const excused = [...life.deadDisks.keys(), ...migrated];
       const left = new Set([...dataOf(life), ...soundOsdsOf(life), ...excused]);

@@ -28,6 +28,16 @@ test.each(
       })),
       restore: { deed: 0, from: "request" as const, writes: 1, unnoticedMs: 90 * minute },
     },
+    "the OSDs lost their encryption, and got it again": {
+      site: onClaims,
+      deeds: [1, 2, 3].map((which) => ({
+        type: "migrateOsds" as const,
+        which,
+        forMs: 0,
+        thenMs: day,
+      })),
+      restore: { deed: 1, from: "request" as const, writes: 1, unnoticedMs: 90 * minute },
+    },
     "a claim got another volume": savedIn(onClaims, "diskDies", "deed"),
     "a kubelet has come back": {
       ...savedIn(onDisks, "nodeHalfFails", "deed", 22),

@@ -21,7 +21,7 @@ import {
   zones,
 } from "./months-site.ts";
 
-const deploymentsOf = (life: Life, type: "mon" | "osd") =>
+export const deploymentsOf = (life: Life, type: "mon" | "osd") =>
   life.user
     .list(Deployment, namespace)
     .filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
@@ -45,7 +45,7 @@ export function* untilWhole(life: Life, isDone = () => true): Errand {
   yield () => isDone() && isWhole(life);
 }
 
-function request(life: Life, deployment: Deployment, key: string, value: string): void {
+export function request(life: Life, deployment: Deployment, key: string, value: string): void {
   life.note(`${deployment.metadata.name ?? ""} gets ${value}`);
   life.user.change(Deployment, deployment, (it) =>
     withMetadata(it, { annotations: { ...it.metadata.annotations, [key]: value } }),

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
+import { parseStamp } from "../../../src/operator/ceph/stamp.ts";
 import onLoop from "../support/osd-on-loop.py";
 import { run } from "../support/run.ts";
 import { top } from "../support/test-cluster.ts";
 
-/** The only OSD freezes, and the mgr is replaced. No peer can report the OSD as failed. */
-const program = String.raw`${onLoop}
+const withOneOsd = String.raw`${onLoop}
 import signal, uuid
 
 set_up()
@@ -29,7 +29,10 @@ def await_report():
         assert osd.poll() is None, "the OSD has exited"
         time.sleep(1)
     return look()
+`;
 
+/** The only OSD freezes, and the mgr is replaced. No peer can report the OSD as failed. */
+const program = String.raw`${withOneOsd}
 running = await_report()
 osd.send_signal(signal.SIGSTOP)
 former = ceph("mgr dump")["active_gid"]
@@ -42,12 +45,35 @@ print("RESULT", json.dumps([running, frozen, await_report()]), flush=True)
 osd.kill()
 `;
 
+/** An OSD starts, and reports when its store was created. */
+const creation = String.raw`${withOneOsd}
+await_report()
+print("RESULT", json.dumps(ceph("osd metadata 0")["created_at"]), flush=True)
+osd.kill()
+`;
+
+const alone = join(top, "test/cluster/ceph-alone");
+
+// the operator relies on this to tell an outdated confirmation from a new one
+test.each(["sid", "trixie"])(
+  "an OSD of Debian %s reports when it was created",
+  async (suite) => {
+    const begunAt = Date.now();
+
+    const output = await run(alone, [suite, "python3", "-"], { input: creation, seconds: 540 });
+
+    const createdAt: unknown = JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "");
+    expect(createdAt).toMatch(/^\d{4}-\d\d-\d\dT[\d:]{8}\.\d{6}Z$/);
+    expect(parseStamp(String(createdAt))).toBeGreaterThan(begunAt);
+    expect(parseStamp(String(createdAt))).toBeLessThan(Date.now());
+  },
+  600_000,
+);
+
 // jackdaw recover relies on this, because a restored store shows all OSDs as up
 test.each(["sid", "trixie"])(
   "a new mgr of Debian %s has the size of an OSD only once that reports, whatever the map says",
   async (suite) => {
-    const alone = join(top, "test/cluster/ceph-alone");
-
     const output = await run(alone, [suite, "python3", "-"], { input: program, seconds: 540 });
 
     expect(JSON.parse(/RESULT (.*)/.exec(output)?.[1] ?? "")).toEqual([

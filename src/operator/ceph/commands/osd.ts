@@ -145,6 +145,8 @@ export async function osdUse(ceph: Ceph): Promise<readonly OsdUse[]> {
 export interface OsdMetadata {
   readonly id: number;
   readonly hostname?: string;
+  /** When its store was created, by its node's clock; empty if an old release created it. */
+  readonly created_at?: string;
   /** The kernel's names of the disks below its data, its database and its log, with commas. */
   readonly bluestore_bdev_devices?: string;
   readonly bluefs_db_devices?: string;

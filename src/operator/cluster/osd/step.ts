@@ -52,7 +52,12 @@ import { notFound, type Sighting } from "./moved-disks.ts";
 import type { OsdFindings, RefusedDevice } from "./osd-findings.ts";
 import { copiesWithout, lostOsds, outOsds, withoutDeadDisks } from "./out-osds.ts";
 import { type PassphraseRisk, passphraseLocks, passphraseRisks } from "./passphrase-risks.ts";
-import { sayDiffering, sayPassedOver, sayUnconfirmed } from "./removal/explain.ts";
+import {
+  sayDiffering,
+  sayKeptEncrypted,
+  sayPassedOver,
+  sayUnconfirmed,
+} from "./removal/explain.ts";
 import { differsInEncryption, isPassedOver } from "./removal/request.ts";
 import { warnOfRoom } from "./removal/room.ts";
 import { removeOsds } from "./removal/step.ts";
@@ -226,6 +231,7 @@ function remarksOn(
   return [
     ...sayUnconfirmed(removals.unconfirmed),
     ...sayEncryption(findings, existing),
+    ...sayKeptEncrypted(world.context.namespace, removals.keptEncrypted),
     ...looks.flatMap(({ preparation }) => remarksOf(preparation)),
     ...sayLooksRejected(inspected.rejected),
     ...sayNotUsed(refused),

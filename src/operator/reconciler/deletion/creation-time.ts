@@ -36,6 +36,14 @@ export function isCreatedSince({ metadata }: KubeObject, stamp: string): boolean
 }
 
 /**
+ * Whether something that Ceph created at `stamp` did not exist yet when the object was created.
+ * False if either time is unknown.
+ */
+export function isNewerThanObject({ metadata }: KubeObject, stamp: string): boolean {
+  return timeOf(stamp) > Date.parse(metadata.creationTimestamp ?? "") + clocksDifferMs;
+}
+
+/**
  * Whether something that Ceph created at `stamp` did not exist yet when a user deleted the
  * object. A restore of etcd brings such old deletions back. False if either time is unknown.
  */

@@ -2,6 +2,7 @@ import { inFile } from "../in-file.mjs";
 
 const deletion = "src/operator/reconciler/deletion";
 const cluster = "src/operator/cluster";
+const removal = `${cluster}/osd/removal`;
 const claims = "src/operator/kinds/object-bucket-claim";
 const oldDeletions = "src/operator/kinds/old-deletions.test.ts";
 const restores = "test/crash/properties/months-restore.test.ts";
@@ -22,6 +23,20 @@ export const mutants = [
     test: restores,
     named: "were migrated",
   },
+  ...inFile(`${removal}/decryption.ts`, `${removal}/decryption.test.ts`, [
+    [
+      "restored-spec-decrypts",
+      "a restore of etcd",
+      "!hasDecryptConfirmation(deployment, osd)",
+      "false",
+    ],
+    [
+      "restored-confirmation-decrypts",
+      "a restored confirmation",
+      'createdAt.get(osd.id) ?? ""',
+      '""',
+    ],
+  ]),
   ...inFile(`${cluster}/mon/decide.ts`, restores, [
     ["restore-stalls-the-mons", "a mon was replaced", "dismissRemoved(seen) ?? ", ""],
   ]),

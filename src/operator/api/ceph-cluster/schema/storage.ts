@@ -138,7 +138,7 @@ export const storageFields = {
         .object({
           confirmation: textLike(
             "^$|^yes-really-migrate-osds$",
-            "Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time.",
+            "Set to yes-really-migrate-osds to re-create OSDs whose encryption differs from these settings, one at a time. To remove the encryption of an OSD, its Deployment also needs the annotation osd.rook.io/decrypt.",
           ).meta(acts("reset")),
         })
         .describe("Migration of existing OSDs to changed settings.")

@@ -11,8 +11,15 @@ import type { PlacedOsd } from "../../storage/placed-osd.ts";
 import { sayWiped } from "../../storage/wiped-data.ts";
 import { explainOsdExit } from "../explain-exit.ts";
 import type { LossRisk, RemovalGoal } from "./decide.ts";
+import { buildDecryptConfirmation, decryptAnnotation } from "./decryption.ts";
 import { isDataMoving } from "./holding-pools.ts";
-import type { Removal, RemovalStage, Removals, UnconfirmedRequest } from "./progress.ts";
+import type {
+  KeptEncrypted,
+  Removal,
+  RemovalStage,
+  Removals,
+  UnconfirmedRequest,
+} from "./progress.ts";
 import { annotationOf, confirmationsOf } from "./request.ts";
 import type { WipeReport } from "./wipe-job.ts";
 
@@ -201,6 +208,21 @@ export function sayDiffering(osds: readonly PlacedOsd[]): string[] {
       return `${daemonsOf(some)} ${state}: set storage.migration.confirmation to yes-really-migrate-osds to create them again`;
     },
   );
+}
+
+/** The remark about OSDs whose migration needs a confirmation for each OSD. */
+export function sayKeptEncrypted(namespace: string, kept: readonly KeptEncrypted[]): string[] {
+  const [first] = kept;
+  if (first === undefined) return [];
+  const { osd, confirmation } = first;
+  const state = `${daemonsOf(kept.map((each) => each.osd))} ${plural(kept.length, "remains", "remain")} encrypted, although the spec asks for no encryption`;
+  const request =
+    confirmation === "missing"
+      ? `run kubectl -n ${namespace} annotate --overwrite deployment ${names.osd(osd.id)} ${decryptAnnotation}=${buildDecryptConfirmation(osd)}`
+      : `delete Deployment ${names.osd(osd.id)}, which is older than the OSD, and annotate the new Deployment`;
+  return [
+    `${state}: if the spec is outdated, correct it; to remove the encryption of osd.${osd.id}, ${request}`,
+  ];
 }
 
 /** The remark about OSDs that a confirmed migration leaves as they are. */

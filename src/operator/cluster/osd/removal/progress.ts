@@ -36,9 +36,17 @@ export interface Removals {
   readonly underWay: readonly Removal[];
   /** The OSDs whose migration is confirmed and has not begun. */
   readonly queued: readonly PlacedOsd[];
+  readonly keptEncrypted: readonly KeptEncrypted[];
   /** The ids without a disk, for which they wait. */
   readonly waiting: readonly Pick<PlacedOsd, "id" | "hostname">[];
   readonly unconfirmed: readonly UnconfirmedRequest[];
+}
+
+/** An OSD whose migration would remove its encryption, and has no valid confirmation for that. */
+export interface KeptEncrypted {
+  readonly osd: PlacedOsd;
+  /** `outdated`: it was given for an earlier OSD with this id. */
+  readonly confirmation: "missing" | "outdated";
 }
 
 /** An annotation that requests nothing, because its value does not name this OSD. */

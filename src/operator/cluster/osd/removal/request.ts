@@ -160,6 +160,12 @@ export function layoutsOfDisk(
   return (filter === "" ? useAllDevices : texts.some(goRegex(filter))) ? [layout] : [];
 }
 
+/** Whether the spec would create this encrypted OSD again without encryption. */
+export function wouldLoseEncryption(world: World, looks: Looks, osd: PlacedOsd): boolean {
+  if (osd.isEncrypted !== true) return false;
+  return selectedLayouts(world, looks, osd).some((layout) => differs(osd, layout));
+}
+
 /** Whether the spec confirms that the OSD is to be created again. */
 export function isToMigrate(world: World, looks: Looks, osd: PlacedOsd): boolean {
   const { storage, security } = world.context.spec;

@@ -48,11 +48,12 @@ import { isNodeGone } from "../is-node-gone.ts";
 import { removeEmptyHost } from "../remove-dead.ts";
 import type { RemovalGoal } from "./decide.ts";
 import { decideRemoval, lossRiskOf, type RemovalAction } from "./decide.ts";
+import { findKeptEncrypted, hasDecryptConfirmation } from "./decryption.ts";
 import { sayDropped, sayEnded, sayMonsLeft } from "./explain.ts";
 import { holdingPools } from "./holding-pools.ts";
 import { monsLeftWithout } from "./mons-left.ts";
 import { type Removal, type RemovalStage, type Removals } from "./progress.ts";
-import { isToMigrate, requestOn } from "./request.ts";
+import { isToMigrate, requestOn, wouldLoseEncryption } from "./request.ts";
 import { type BegunRemoval, begunRemovals, relabelled, wipeJob, wipeReportOf } from "./wipe-job.ts";
 
 /** What earlier steps found. */
@@ -96,7 +97,13 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
         ]
       : [];
   });
-  const due = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, looks, osd));
+  const asked = all.filter(({ osd, goal }) => goal === undefined && isToMigrate(world, looks, osd));
+  const keptEncrypted = await findKeptEncrypted(
+    act.ceph,
+    asked.filter(({ osd }) => wouldLoseEncryption(world, looks, osd)),
+  );
+  const keptIds = new Set(keptEncrypted.map(({ osd }) => osd.id));
+  const due = asked.filter(({ osd }) => !keptIds.has(osd.id));
   const isQuiet =
     jobs.length === 0 &&
     all.every(({ goal }) => goal === undefined) &&
@@ -121,7 +128,13 @@ export async function removeOsds(world: World, act: Act, input: RemovalInput): P
       });
   }
   const queued = due.filter((each) => !migrating.includes(each)).map(({ osd }) => osd);
-  return { underWay, queued, waiting, unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed) };
+  return {
+    underWay,
+    queued,
+    waiting,
+    keptEncrypted,
+    unconfirmed: all.flatMap(({ unconfirmed }) => unconfirmed),
+  };
 }
 
 /**
@@ -394,7 +407,12 @@ async function stageOfRefusal(
 async function isAsSeen({ live }: Act, { deployment, osd, context }: Subject): Promise<boolean> {
   const now = await live.get(Deployment, { namespace: context.namespace, name: names.osd(osd.id) });
   const viewOf = (each: Deployment) =>
-    JSON.stringify([each.metadata.uid, each.spec?.replicas, requestOn(each, osd).goal]);
+    JSON.stringify([
+      each.metadata.uid,
+      each.spec?.replicas,
+      requestOn(each, osd).goal,
+      hasDecryptConfirmation(each, osd),
+    ]);
   return now !== undefined && viewOf(now) === viewOf(deployment);
 }
 

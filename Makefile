@@ -148,7 +148,7 @@ crash-coverage: build/crash.mjs ## records for `make crash-changed` which functi
 	@node $(crash_heap) --enable-source-maps build/crash.mjs --coverage $(crash_options)
 
 .PHONY: properties
-properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P"
+properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P", ARGS="months --runs 100 --jobs 2"
 	@node --enable-source-maps build/properties.mjs $(ARGS)
 
 .PHONY: degraded

@@ -8,7 +8,7 @@ import shutil
 import struct
 import time
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Callable, Optional, TypeVar
 from uuid import UUID
 
@@ -20,6 +20,7 @@ from .program import Cluster, Json, Unreachable, place_device
 SECONDS = 1500  # after 1,800 s, which include pulling the image, Kubernetes ends the Job (see prepare-job.ts), and its findings are lost
 LEAST_SECONDS = 60  # with less time left, the script starts nothing on another device
 MKFS_SECONDS = 600
+LOGIN_SECONDS = 30  # for so long, the script repeats a mkfs whose new key the mons refuse
 ROOM = 4000  # bytes; the kubelet truncates an answer after 4,096 bytes
 # the characters of a uuid in the answer
 UUID_TOLD = 6
@@ -33,6 +34,7 @@ OSD_FOLDERS = "/var/lib/ceph/osd"
 Result = TypeVar("Result")
 
 clock = time.monotonic
+pause = time.sleep
 STARTED = clock()
 
 
@@ -185,6 +187,15 @@ def adapt_place(cluster: Cluster, place: Json, device_class: Optional[str], devi
         cluster.text("osd crush reweight", name=name, weight=size + 1e-9)
 
 
+def await_key(cluster: Cluster, number: int) -> None:
+    """
+    A mon answers `osd new`, then writes the OSD map to its disk, and only then accepts the OSD's key. It answers the next command after all
+    that. If Ceph refuses that command, mkfs shows whether the key works.
+    """
+    with suppress(Refused):
+        cluster.command("auth get", entity=f"osd.{number}")
+
+
 def new_osd(cluster: Cluster, ids: Iterable[int], uuid: str, secrets: dict[str, str], devices: Sequence[Device]) -> int:
     """
     Returns the id that Ceph assigns to the OSD: one that waits for a new disk (`reuse`), or else the lowest free one. Ceph refuses that if
@@ -206,6 +217,7 @@ def new_osd(cluster: Cluster, ids: Iterable[int], uuid: str, secrets: dict[str, 
             taken.add(int(number.group(1)))
             asked = {"id": waiting.pop(0) if waiting else next(number for number in range(len(taken) + 1) if number not in taken)}
             continue
+        await_key(cluster, given)
         if given in places:
             adapt_place(cluster, places[given], device_class, devices)
         return given
@@ -224,14 +236,23 @@ def mkfs(number: int, uuid: str, data: str, key: str, *flags: str) -> None:
     defaults = [f"--default-{name}={value}" for name, value in WANTED.get("mkfsDefaults", {}).items()]
     command = ["ceph-osd", "--mkfs", "-i", str(number), "--osd-uuid", uuid, "--osd-data", data, "--osd-objectstore", "bluestore", *defaults]
     command += ["--fsid", WANTED["fsid"], "--keyring", data + "/keyring", "--keyfile", "-", "--setuser", "ceph", "--setgroup", "ceph"]
-    seconds = mkfs_seconds()
-    try:
-        made = run(*command, *flags, input=key, seconds=seconds)
-    except Refused:
-        raise Refused("mkfsSilent", str(seconds)) from None
-    if made.returncode != 0:
+    deadline = clock() + LOGIN_SECONDS
+    while True:
+        seconds = mkfs_seconds()
+        try:
+            made = run(*command, *flags, input=key, seconds=seconds)
+        except Refused:
+            raise Refused("mkfsSilent", str(seconds)) from None
+        if made.returncode == 0:
+            return
         log(made.stdout, made.stderr)
-        raise Refused("mkfsFailed", str(made.returncode), last_error(made.stderr))
+        # ceph-osd logs in before it writes to a device, and may ask a mon that does not have the new key yet
+        is_key_refused = "handle_auth_bad_method" in made.stderr and "failed to fetch mon config" in made.stderr
+        if not is_key_refused:
+            raise Refused("mkfsFailed", str(made.returncode), last_error(made.stderr))
+        if clock() >= deadline:
+            raise Refused("mkfsFailed", str(made.returncode), f"the mons have refused the new OSD's key for {LOGIN_SECONDS} s")
+        pause(1)
 
 
 def create_store(number: int, uuid: str, key: str, parts: dict[str, Writable], *flags: str) -> None:

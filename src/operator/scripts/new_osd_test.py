@@ -4,8 +4,12 @@ from fake_node import OSD_UUID
 from fake_node.case import FolderTest, NodeTest, write_file
 
 from .devices import WANTED, GiB, Refused
-from .new_osd import mkfs, new_osd, secrets_of
+from .new_osd import STARTED, mkfs, new_osd, secrets_of
 from .program import Json
+
+# in the words of Ceph 20.2.4
+KEY_REFUSED = """monclient(hunting): handle_auth_bad_method failed to auth with my available methods: (13) Permission denied
+failed to fetch mon config (--no-mon-config to skip)"""
 
 
 def destroyed_osd(osd_id: int, device_class: str, gib: int) -> Json:
@@ -51,7 +55,41 @@ class HardDiskThatTakesTheIdOfADestroyedOsd(NodeTest):
         self.assertEqual(self.ceph_changes(destroyed_osd(1, "cold", 100)), ["osd new 1"])
 
 
+class NewOsd(NodeTest):
+    def test_waits_until_the_mon_accepts_its_key(self) -> None:
+        number = new_osd(self.ceph, [], OSD_UUID, secrets_of("key", None), [self.new_disk()])
+        self.assertEqual(self.ceph.users_read, [f"osd.{number}"])
+
+
 class Mkfs(FolderTest):
+    def install_osd_that_fails(self, times: int, words: str) -> None:
+        """Each of its runs adds a line to the file `runs`. Time passes only in pauses."""
+        runs = self.folder / "runs"
+        self.install_tool("ceph-osd", f'echo >>{runs}; [ "$(wc -l <{runs})" -gt {times} ] || {{ echo "{words}" >&2; exit 1; }}')
+        pauses: list[float] = []
+        self.replace("new_osd.pause", pauses.append)
+        self.replace("new_osd.clock", lambda: STARTED + sum(pauses))
+
+    def runs(self) -> int:
+        return len((self.folder / "runs").read_text().splitlines())
+
+    def test_is_repeated_while_the_mon_refuses_the_new_key(self) -> None:
+        self.install_osd_that_fails(3, KEY_REFUSED)
+        mkfs(3, "u", "/data", "key")
+        self.assertEqual(self.runs(), 4)
+
+    def test_gives_up_on_a_key_that_the_mon_never_accepts(self) -> None:
+        self.install_osd_that_fails(1000, KEY_REFUSED)
+        with self.assertRaises(Refused) as raised:
+            mkfs(3, "u", "/data", "key")
+        self.assertEqual(raised.exception.answer, ["mkfsFailed", "1", "the mons have refused the new OSD's key for 30 s"])
+
+    def test_is_not_repeated_after_another_failure(self) -> None:
+        self.install_osd_that_fails(1, "ObjectStore::mkfs failed with error (5) Input/output error")
+        with self.assert_refuses("mkfsFailed"):
+            mkfs(3, "u", "/data", "key")
+        self.assertEqual(self.runs(), 1)
+
     def test_asks_the_mons_and_passes_defaults_that_they_override(self) -> None:
         WANTED["mkfsDefaults"] = {"bluestore_elastic_shared_blobs": "false"}
         self.install_tool("ceph-osd", 'echo "$*" >&2; exit 1')

@@ -22,6 +22,8 @@ class FakeCeph(Cluster):
         self.tree: list[Json] = []
         # the commands that would change Ceph, such as `osd new 3`
         self.changes: list[str] = []
+        # the users for which `auth get` has asked
+        self.users_read: list[str] = []
 
     def command(self, prefix: str, data: bytes = b"", **arguments: Json) -> Json:
         if prefix == "osd dump":
@@ -31,6 +33,9 @@ class FakeCeph(Cluster):
             return {"epoch": 30, "max_osd": self.max_osd, "osds": self.osds_by_epoch[epoch] if epoch else self.osds}
         if prefix == "osd tree":
             return {"nodes": self.tree, "stray": []}
+        if prefix == "auth get":
+            self.users_read.append(arguments["entity"])
+            return []
         words = [str(arguments[name])[:6] for name in ("id", "class", "weight") if name in arguments]
         self.changes.append(" ".join([prefix, *words]))
         return {"osdid": arguments.get("id", 4)}

@@ -65,6 +65,8 @@ class RecordedCeph(Cluster):
     def command(self, prefix: str, data: bytes = b"", **arguments: object) -> Json:
         if prefix == "osd dump":
             return {"osds": self.osds}
+        if prefix == "auth get":
+            return []
         number = arguments.get("id")
         if prefix == "osd purge-new":
             self.osds = [osd for osd in self.osds if osd["osd"] != number]

@@ -14,6 +14,7 @@ import { labelled } from "../../operator/daemons/lookups.ts";
 import { daemonTypes } from "../../operator/kinds/index.ts";
 import { known } from "../cluster/fact.ts";
 import { lastCheckOf } from "../rules/operator.ts";
+import { isQuorumLost } from "./observe/ask-ceph.ts";
 import { isUnready, type Observed } from "./observe.ts";
 import { recordOf } from "./problems/ceph.ts";
 import { osdsWithoutDeployment } from "./problems/missing-osds.ts";
@@ -89,8 +90,8 @@ export function cephFigures(
   const capacityOf = (usedBytes = 0, totalBytes = 0) =>
     totalBytes === 0 ? undefined : { usedBytes, totalBytes };
   if (seen.ceph.type !== "answered") {
-    const hasNoQuorum = seen.ceph.type === "silent" && !seen.ceph.hasMajority;
-    const { health, capacity } = (hasNoQuorum ? undefined : recordOf(seen, isOperatorDown)) ?? {};
+    const record = isQuorumLost(seen.ceph) ? undefined : recordOf(seen, isOperatorDown);
+    const { health, capacity } = record ?? {};
     const ceph =
       health === undefined ? undefined : { health, isLive: false, checkedAt: lastCheckOf(seen) };
     return {

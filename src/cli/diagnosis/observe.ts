@@ -10,11 +10,10 @@ import {
 import { CephCluster, isExternal } from "../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../operator/api/if-installed.ts";
 import { type ClosedBudget, type Fence, readFences } from "../../operator/cluster/for-commands.ts";
-import { availabilitySince, presenceOf } from "../../operator/daemons/daemon-state.ts";
-import { labelled } from "../../operator/daemons/lookups.ts";
+import { presenceOf } from "../../operator/daemons/daemon-state.ts";
 import { names } from "../../operator/daemons/names.ts";
+import { countVoters, votingMons } from "../../operator/daemons/quorum.ts";
 import type { Seen } from "../../operator/daemons/trouble/daemon-trouble.ts";
-import { removedFromMonmap } from "../../operator/daemons/trouble/last-words.ts";
 import { warningsAbout } from "../../operator/daemons/trouble/warnings.ts";
 import { daemonTypes, operatorKinds } from "../../operator/kinds/index.ts";
 import type { KindDefinition, ManagedObject } from "../../operator/reconciler/kind-definition.ts";
@@ -42,7 +41,7 @@ import { type BlockedDrain, observeClosedBudgets, observeDrains } from "./observ
 import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
-import { hasJustStarted, observeRestarts } from "./observe/restarts.ts";
+import { observeRestarts } from "./observe/restarts.ts";
 import { type DiskSamples, sampleDisks } from "./observe/slow-disks.ts";
 import { observeSmart, type SmartFacts } from "./observe/smart.ts";
 import { observeWorkloads, type Workloads } from "./observe/workloads.ts";
@@ -131,7 +130,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const [ceph, lists, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
     cluster !== undefined && isExternal(cluster)
       ? ({ type: "notAsked" } as const)
-      : askVotingMons(look, mons, cluster, askingDaemons),
+      : askVotingMons(look, mons, cluster, { daemons: askingDaemons, nodes: askingNodes }),
     Promise.all(operatorKinds.map((definition) => listManaged(look, definition, visible))),
     askingDaemons,
     askingNodes,
@@ -232,63 +231,21 @@ export async function observe(sources: Sources): Promise<Observed> {
   };
 }
 
-/**
- * The mons of which a quorum needs the majority. A further mon has its Deployment before it joins
- * the monmap. So the newest mon does not count while it is unready, if there are more mons than the
- * spec asks for, or if it has never been available. A surplus mon also keeps its Deployment for a
- * moment after it has left the monmap, which its last words in `pods` show.
- */
-export function votingMons(
-  all: readonly Stored<Deployment>[],
-  cluster: CephCluster | undefined,
-  pods: readonly Stored<Pod>[],
-): readonly Stored<Deployment>[] {
-  const count = cluster?.spec.mon?.count ?? all.length;
-  const leaving = all.length > count ? all.find((mon) => hasLeftMonmap(mon, pods)) : undefined;
-  const mons = all.filter((mon) => mon !== leaving);
-  const [before, newest] = mons.toSorted(byAge).slice(-2);
-  const isAwaited = before && newest && byAge(before, newest) < 0 && isUnready(newest);
-  const areTooMany = mons.length > count;
-  const isJoining = isAwaited && (areTooMany || wasNeverAvailable(newest));
-  return isJoining ? mons.filter((mon) => mon !== newest) : mons;
-}
-
-function hasLeftMonmap({ metadata }: Stored<Deployment>, pods: readonly Stored<Pod>[]): boolean {
-  return labelled(pods, "mon", metadata.labels?.["mon"] ?? "")
-    .flatMap(({ status }) => status?.containerStatuses ?? [])
-    .map(({ state, lastState }) => state?.terminated ?? lastState?.terminated)
-    .some((end) => removedFromMonmap.test(end?.message ?? ""));
-}
-
-/** Milliseconds within which Kubernetes gives a new Deployment its conditions. */
-const firstConditionsMs = 10_000;
-
-function wasNeverAvailable(deployment: Stored<Deployment>): boolean {
-  if (availabilitySince(deployment) === undefined) return true;
-  const since = availabilitySince(deployment, "False");
-  const createdAt = Date.parse(deployment.metadata.creationTimestamp);
-  return since !== undefined && since - createdAt <= firstConditionsMs;
-}
-
-/**
- * Asks Ceph through the mons that have a vote. An update goes on once a mon is in quorum, which is
- * before its Pod is ready. So a mon that has just started does not count as stopped.
- */
+/** Asks Ceph through the mons that have a vote. Their Pods matter only if one of them is unready. */
 async function askVotingMons(
   look: Look,
   mons: readonly Stored<Deployment>[],
   cluster: CephCluster | undefined,
-  askingDaemons: Promise<Pick<Observed, "pods">>,
+  asking: {
+    readonly daemons: Promise<Pick<Observed, "pods">>;
+    readonly nodes: Promise<readonly Stored<Node>[] | undefined>;
+  },
 ): Promise<CephAnswer> {
-  const pods = mons.some(isUnready) ? (await askingDaemons).pods : [];
-  const voters = votingMons(mons, cluster, pods);
-  const started = pods.filter((pod) => hasJustStarted(pod, look.clock.now()));
-  const stopped = voters
-    .filter(isUnready)
-    .filter(
-      ({ metadata }) => labelled(started, "mon", metadata.labels?.["mon"] ?? "").length === 0,
-    );
-  return askCeph(look, voters, stopped.length);
+  const isAnyUnready = mons.some(isUnready);
+  const pods = isAnyUnready ? (await asking.daemons).pods : [];
+  const nodes = isAnyUnready ? ((await asking.nodes) ?? []) : [];
+  const voters = countVoters({ cluster, deployments: mons, pods, nodes, now: look.clock.now() });
+  return askCeph(look, votingMons(mons, cluster, pods), voters);
 }
 
 async function readOperator(look: Look, namespace: string): Promise<Observed["operator"]> {

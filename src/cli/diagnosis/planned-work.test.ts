@@ -436,7 +436,7 @@ describe("a restart of mons", () => {
       throw new CephError("timedOut", prefix, "no answer within 4 s");
     });
 
-    expect(await stateAfter(15)).toBe("outage");
+    expect(await stateAfter(15)).toBe("fault");
   });
 
   test("is no mere election if half of them have been away for minutes", async () => {
@@ -449,7 +449,7 @@ describe("a restart of mons", () => {
       throw new CephError("timedOut", prefix, "no answer within 4 s");
     });
 
-    expect(await stateAfter(15)).toBe("outage");
+    expect(await stateAfter(15)).toBe("fault");
   });
 
   test("is no mere election if most of them have just returned from a long absence", async () => {

@@ -214,8 +214,9 @@ export const catalog = {
     },
     CephUnreachable: {
       meaning:
-        "Most mons run, but Ceph has not answered the command within 7 s. The command then takes its figures from the CephCluster's status. In the first 30 s after a mon's Pod was replaced, the severity is `PROGRESS`. An object can also have this code as the reason of its condition. If the object still has this reason after Ceph has been healthy for 2 minutes, this is a fault. In that case, the operator cannot reach the OSDs or the gateways.",
-      remedy: "Read the logs of the mons, and check the network between their nodes.",
+        "Most mons run, but Ceph has not answered the command, which has waited up to 15 s for one answer. If Ceph does not answer the operator either, the severity is `OUTAGE`, but [the quorum is unknown](../troubleshoot/daemons.md#the-quorum-is-unknown). Otherwise, the command takes its figures from the CephCluster's status. In the first 30 s after a mon's Pod was replaced, the severity is `PROGRESS`. An object can also have this code as the reason of its condition. If the object still has this reason after Ceph has been healthy for 2 minutes, this is a fault. In that case, the operator cannot reach the OSDs or the gateways.",
+      remedy:
+        "Read the logs of the mons. Check the load on their nodes and disks, and the network between their nodes.",
     },
     MonsCutOff: {
       meaning:

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { createVirtualClock } from "../../library/simkube/virtual-clock.ts";
-import { withinLimits } from "./limits.ts";
+import type { Ceph, CephCommand, CephCommandOptions } from "./ceph.ts";
+import { atCephsPace, withinLimits } from "./limits.ts";
 
 describe("time limits", () => {
   test("work that finishes in time returns its value, and leaves no timer", async () => {
@@ -63,4 +64,27 @@ describe("time limits", () => {
     await expect(waiting).rejects.toMatchObject({ code: "aborted" });
     expect(hasBegun).toBe(false);
   });
+});
+
+test("a short limit grows while the mons are slow, and shrinks again", async () => {
+  const clock = createVirtualClock();
+  const limits: (number | undefined)[] = [];
+  let answerMs = 0;
+  const slow: Ceph = {
+    close: async () => {},
+    async command<T>(_: CephCommand, options?: CephCommandOptions) {
+      limits.push(options?.timeoutMs);
+      await clock.sleep(answerMs);
+      return undefined as T;
+    },
+  };
+  const ceph = atCephsPace(slow, clock);
+
+  for (answerMs of [6000, 12_000, 100, 100]) {
+    const asking = ceph.command({ prefix: "status" }, { timeoutMs: 5000 });
+    await clock.advance(answerMs);
+    await asking;
+  }
+
+  expect(limits).toEqual([5000, 12_000, 15_000, 5000]);
 });

@@ -1,5 +1,5 @@
-import type { Clock } from "../../library/kube/index.ts";
-import type { Ceph, CephCommandOptions } from "./ceph.ts";
+import { type Clock, monotonicMs } from "../../library/kube/index.ts";
+import type { Ceph, CephCommand, CephCommandOptions } from "./ceph.ts";
 import { CephError } from "./ceph-error.ts";
 
 /** Default time limit of a command in milliseconds. */
@@ -50,5 +50,28 @@ export function withTimeout(ceph: Ceph, timeoutMs: number): Ceph {
   return {
     close: () => ceph.close(),
     command: (command, options) => ceph.command(command, { ...options, timeoutMs }),
+  };
+}
+
+/**
+ * The same connection, whose short time limits grow while Ceph is slow. A command gets at least
+ * twice as long as the last answer of the mons took, up to the default limit. Otherwise, slow mons
+ * would never get to answer the questions that are usually quick.
+ */
+export function atCephsPace(ceph: Ceph, clock: Clock): Ceph {
+  let lastAnswerMs = 0;
+  return {
+    close: () => ceph.close(),
+    async command<T>(command: CephCommand, options: CephCommandOptions = {}): Promise<T> {
+      const leastMs = Math.min(2 * lastAnswerMs, defaultTimeoutMs);
+      const isTooShort = (options.timeoutMs ?? defaultTimeoutMs) < leastMs;
+      const sentAt = monotonicMs(clock);
+      const answer = await ceph.command<T>(
+        command,
+        isTooShort ? { ...options, timeoutMs: Math.ceil(leastMs) } : options,
+      );
+      if ((options.target ?? "mon") === "mon") lastAnswerMs = monotonicMs(clock) - sentAt;
+      return answer;
+    },
   };
 }

@@ -1,5 +1,7 @@
 // The rules and words of the CephCluster's topics that commands share with the operator. Only this
 // folder may import a topic.
+
+export { nodeAddresses } from "../daemons/pod/node-address.ts";
 export { explainCsi, explainHowToGetDriver } from "./csi/explain.ts";
 export { silentNodes } from "./dead-nodes/decide.ts";
 export { fencedNodes } from "./dead-nodes/fenced-nodes.ts";
@@ -19,7 +21,6 @@ export {
   kernelOf,
   nodesWithOldKernels,
 } from "./for-steps/old-kernels.ts";
-export { nodeAddresses } from "./mon/network/node-address.ts";
 export { explainMonExit, storeAnswerOf } from "./mon/pod/explain-exit.ts";
 export { type DeviceOwners, observeOwners, withOwners } from "./osd/devices/device-owners.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";

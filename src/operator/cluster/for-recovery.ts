@@ -1,5 +1,6 @@
 // What `jackdaw recover` uses, so that it writes its objects exactly as the operator does.
 
+export { nodeAddress, nodeAddresses } from "../daemons/pod/node-address.ts";
 export { sayRefusal } from "./explain.ts";
 export { namedByLabel } from "./for-steps/named-by-label.ts";
 export { apps, names } from "./for-steps/names.ts";
@@ -7,7 +8,6 @@ export type { PlacedMon } from "./for-steps/placed-mon.ts";
 export { identitySecret, overrideConfigMap } from "./identity/build.ts";
 export { keyringSecret } from "./keys/build.ts";
 export { configSecret, endpointsConfigMap } from "./mon/network/build-endpoints.ts";
-export { nodeAddress, nodeAddresses } from "./mon/network/node-address.ts";
 export { takesMon, zoneOf, zonesIn } from "./mon/placement/zones.ts";
 export { monDeployment, monService } from "./mon/pod/build.ts";
 export { asRoot, claimMapper, claimNodes, lvmLocks } from "./osd/device-pod.ts";

@@ -12,25 +12,26 @@ import { withDefaults } from "../api/ceph-cluster/defaults.ts";
 import type { Ceph } from "../ceph/ceph.ts";
 import { CephError, isCephError } from "../ceph/ceph-error.ts";
 import { clusterStatus, daemonVersions } from "../ceph/commands/cluster.ts";
+import { atCephsPace } from "../ceph/limits.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
-import { appOf, daemonOf } from "../daemons/labels.ts";
+import { daemonOf } from "../daemons/labels.ts";
 import { isUnmanaged } from "../daemons/pod/asleep.ts";
 import { endedByOwnContainer } from "../daemons/pod/job-container.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
-import { mayRunSince } from "../daemons/pod/pods.ts";
+import { longSilenceMs } from "../daemons/quorum.ts";
 import { warningsAbout } from "../daemons/trouble/warnings.ts";
 import { usableSpec } from "../daemons/usable-spec.ts";
 import { cephIdentity } from "../reconciler/cluster-access/ceph-identity.ts";
 import { isOverrideUnreadable } from "../reconciler/cluster-access/cluster-hazards.ts";
+import { limitFirstQuestion, listMonStarts } from "../reconciler/cluster-access/first-question.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import { guarded } from "../reconciler/pass/guarded.ts";
 import { actOf, recordEvent } from "../reconciler/pass/pass.ts";
 import type { Act } from "./for-steps/act.ts";
 import { namedByLabel } from "./for-steps/named-by-label.ts";
-import { apps } from "./for-steps/names.ts";
 import type { World } from "./for-steps/world.ts";
 import { withPresentLowPorts } from "./mgr/low-ports.ts";
-import { hasMajority, whileDaemonsRun } from "./while-daemons-run.ts";
+import { whileDaemonsRun } from "./while-daemons-run.ts";
 
 /** The world of one pass, and the clients to change it. */
 export interface Observed {
@@ -91,7 +92,9 @@ export async function observe(
   const connection = await connect(deps, seen, (ceph) =>
     guard.ceph(whileDaemonsRun(ceph, deps, seen)),
   );
-  const answer = connection && (await askCeph(deps, seen, connection, signal));
+  const answer = connection
+    ? await askCeph(deps, seen, connection, signal)
+    : { isSilenceLong: true };
   const act = actOf(deps, seen, { kube: guard.kube, ceph: connection ?? unconnected, signal });
   let restarts: ReturnType<Act["restarts"]> | undefined;
   const world = { ...seen, ...answer };
@@ -123,22 +126,15 @@ function applyExcept(
   };
 }
 
-/**
- * When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before
- * the kubelet runs the probes. Also includes the evicted Pods of silent kubelets.
- */
-const runningMons = ({ pods, now }: World): number[] =>
-  pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => mayRunSince(pod, now) ?? []);
-
 /** A connection to Ceph; undefined while no mon is running. */
 async function connect(
   deps: OperatorDependencies,
   world: World,
   guard: (connection: Ceph) => Ceph,
 ): Promise<Ceph | undefined> {
-  if (runningMons(world).length === 0) return undefined;
+  if (listMonStarts(world).length === 0) return undefined;
   const identity = await cephIdentity(deps.kube, world.context.namespace, world.deployments);
-  return identity && guard(deps.connector.connect(identity));
+  return identity && guard(atCephsPace(deps.connector.connect(identity), deps.clock));
 }
 
 /** The connection while no mon exists: every command fails. */
@@ -154,8 +150,9 @@ async function askCeph(
   world: World,
   connection: Ceph,
   signal: AbortSignal,
-): Promise<Pick<World, "ceph" | "isKeyRefused">> {
-  const options = { signal, timeoutMs: patience(deps, world) };
+): Promise<Pick<World, "ceph" | "isKeyRefused" | "isSilenceLong">> {
+  const timeoutMs = Math.max(deps.cephPatienceMs, limitFirstQuestion(world));
+  const options = { signal, timeoutMs };
   try {
     const [status, versions] = await Promise.all([
       clusterStatus(connection, options),
@@ -165,20 +162,7 @@ async function askCeph(
   } catch (error) {
     if (!isCephError(error)) throw error;
     deps.log.debug("Ceph does not answer", { namespace: world.context.namespace, error });
-    return isCephError(error, "EACCES", "EPERM") ? { isKeyRefused: true } : {};
+    if (isCephError(error, "EACCES", "EPERM")) return { isKeyRefused: true };
+    return { isSilenceLong: timeoutMs >= longSilenceMs };
   }
-}
-
-/**
- * How long a pass waits for Ceph's answer. While the mons form their quorum, it waits only briefly,
- * because the quorum triggers the next pass anyway. The longer the mons have been running, the
- * longer it waits, up to 5 s: the first question of a new operator has to connect first. If
- * Kubernetes shows no majority of the mons, an answer is unlikely, and the status should say so
- * soon.
- */
-function patience({ cephPatienceMs }: OperatorDependencies, world: World): number {
-  return Math.max(
-    cephPatienceMs,
-    Math.min(hasMajority(world) ? 5000 : 1500, (world.now - Math.min(...runningMons(world))) / 6),
-  );
 }

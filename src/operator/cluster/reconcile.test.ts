@@ -226,8 +226,8 @@ describe("reconciling a CephCluster", () => {
     // Ceph does not answer this, and none of its earlier answers counts
     expect((await world.cluster()).status?.ceph).toEqual({
       fsid: expect.stringMatching(/^[0-9a-f-]{36}$/),
-      health: "HEALTH_ERR",
-      details: { error: { severity: "HEALTH_ERR", message: "the mons do not answer" } },
+      health: "HEALTH_WARN",
+      details: { error: { severity: "HEALTH_WARN", message: "the mons do not answer" } },
       lastChecked: expect.any(String),
     });
     // steps that need no answer continue

@@ -11,6 +11,7 @@ import type { DeletionState, Harm } from "../reconciler/pass/pass-result.ts";
 import { cut } from "../reconciler/status/message.ts";
 import type { Verdict } from "../reconciler/status/verdict.ts";
 import { apps } from "./for-steps/names.ts";
+import { judgeQuorumInPass } from "./for-steps/quorum.ts";
 import type { EventReason } from "./for-steps/reasons.ts";
 import type { World } from "./for-steps/world.ts";
 import type { ClusterFindings } from "./reconcile.ts";
@@ -50,6 +51,7 @@ export function statusFields(
         ceph: seen.ceph?.status,
         versions: seen.ceph?.versions,
         hasRun: isExternal(seen.cluster) ? identity !== undefined : hasRun(seen),
+        isQuorumUnknown: !isExternal(seen.cluster) && judgeQuorumInPass(seen) === "unknown",
       },
       time,
     ),
@@ -86,6 +88,7 @@ interface SaidByCeph {
   readonly ceph: CephStatus | undefined;
   readonly versions: CephVersions | undefined;
   readonly hasRun: boolean;
+  readonly isQuorumUnknown: boolean;
 }
 
 /** Whether this CephCluster once had a quorum: only then does it get OSDs. */
@@ -96,18 +99,19 @@ function hasRun({ cluster, deployments }: World): boolean {
 }
 
 /**
- * Ceph's own status. While Ceph does not answer, a cluster that has run is in error, and a new one
- * has only its fsid.
+ * Ceph's own status. While Ceph does not answer, a new cluster has only its fsid. A cluster that has
+ * run is in error, or has a warning if its mons may have a quorum.
  */
 function cephOf(
-  { fsid, ceph: status, versions, hasRun }: SaidByCeph,
+  { fsid, ceph: status, versions, hasRun, isQuorumUnknown }: SaidByCeph,
   time: string,
 ): Pick<CephClusterStatus, "ceph"> {
   if (status === undefined && hasRun) {
-    const details = { error: { severity: "HEALTH_ERR", message: "the mons do not answer" } };
+    const health = isQuorumUnknown ? "HEALTH_WARN" : "HEALTH_ERR";
+    const details = { error: { severity: health, message: "the mons do not answer" } };
     return {
       ceph: {
-        health: "HEALTH_ERR",
+        health,
         details,
         ...(fsid === undefined ? {} : { fsid }),
         lastChecked: time,

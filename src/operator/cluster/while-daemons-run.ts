@@ -1,27 +1,20 @@
-import { Node, Pod } from "../../library/kube/index.ts";
+import { Deployment, Node, Pod } from "../../library/kube/index.ts";
 import type { Ceph, CephCommand, CephCommandOptions } from "../ceph/ceph.ts";
 import { CephError, isCephError } from "../ceph/ceph-error.ts";
 import { appOf } from "../daemons/labels.ts";
 import { named } from "../daemons/lookups.ts";
 import { runningSince } from "../daemons/pod/pods.ts";
 import { isNodeReady } from "../daemons/pod/schedulable-nodes.ts";
+import { countVoters, doesMajorityRun } from "../daemons/quorum.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import { apps } from "./for-steps/names.ts";
 import type { World } from "./for-steps/world.ts";
 import { mgrRoleLabel } from "./mgr/build.ts";
 
-type Daemons = Pick<World, "pods" | "nodes" | "deployments">;
+type Daemons = Pick<World, "pods" | "nodes">;
 
 /** Milliseconds between two checks of the cache while a command has no answer. */
 const checkEveryMs = 500;
-
-/** Whether Kubernetes shows more than half of the mons running. */
-export function hasMajority(seen: Daemons): boolean {
-  return (
-    2 * running(seen, apps.mon).length >
-    seen.deployments.filter((deployment) => appOf(deployment) === apps.mon).length
-  );
-}
 
 function running({ pods, nodes }: Daemons, app: string): Pod[] {
   const isLost = (pod: Pod) => named(nodes, pod.spec?.nodeName).some((node) => !isNodeReady(node));
@@ -46,12 +39,14 @@ export function whileDaemonsRun(
   let cancel: (() => void) | undefined;
 
   const check = async (): Promise<void> => {
-    const [pods, nodes] = await Promise.all([
-      kube.list(Pod, { namespace, labels: { rook_cluster: namespace } }),
+    const selection = { namespace, labels: { rook_cluster: namespace } };
+    const [pods, deployments, nodes] = await Promise.all([
+      kube.list(Pod, selection),
+      kube.list(Deployment, selection),
       kube.list(Node),
     ]);
-    const now = { ...begun, pods, nodes };
-    if (hasMajority(begun) && !hasMajority(now))
+    const now = { ...begun, pods, deployments, nodes };
+    if (doesMajorityRun(countVoters(begun)) && !doesMajorityRun(countVoters(now)))
       for (const each of [mons, mgr]) each.abort("a majority of the mons has stopped");
     const mgrs = new Set(running(now, apps.mgr).map(({ metadata }) => metadata.uid));
     const active = running(begun, apps.mgr).filter(

@@ -161,7 +161,7 @@ export const clusterCases: readonly WhyNotCase[] = [
     cause: "the mons run and do not answer",
     reason: "StartingMons",
     message:
-      "Starting mons: 0 of 3 in quorum; their Pods have been running since <start>, but Ceph does not answer; check that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n rook-ceph -l app=rook-ceph-mon",
+      "Starting mons: 3 of 3 running, quorum unknown; their Pods have been running since <start>, but Ceph does not answer in time; check the load on their nodes and disks, and that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n rook-ceph -l app=rook-ceph-mon",
     plant: (world) =>
       world.sim.ceph.intercept((command) => {
         throw new CephError("timedOut", command.prefix, "no answer within 15 s");

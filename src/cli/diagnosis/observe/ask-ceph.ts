@@ -1,8 +1,8 @@
-import type { Deployment, Stored } from "../../../library/kube/index.ts";
+import { type Deployment, monotonicMs, type Stored } from "../../../library/kube/index.ts";
 import { observeRoom, type RoomFacts } from "../../../operator/capacity/observe.ts";
 import { observeUnscaled } from "../../../operator/capacity/unscaled.ts";
 import type { Ceph } from "../../../operator/ceph/ceph.ts";
-import { isCephError } from "../../../operator/ceph/ceph-error.ts";
+import { type CephError, isCephError } from "../../../operator/ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../../../operator/ceph/commands/cluster.ts";
 import { type ConfigSetting, configDump } from "../../../operator/ceph/commands/config.ts";
 import { type CrushMap, crushDump } from "../../../operator/ceph/commands/crush.ts";
@@ -13,8 +13,17 @@ import {
   listDevices,
 } from "../../../operator/ceph/commands/devices.ts";
 import type { FsMap } from "../../../operator/ceph/commands/fs.ts";
+import { quorumStatus } from "../../../operator/ceph/commands/mon.ts";
 import { withTimeout } from "../../../operator/ceph/limits.ts";
 import { orUndefined } from "../../../operator/ceph/or-undefined.ts";
+import {
+  judgeQuorum,
+  longSilenceMs,
+  mayMajorityRun,
+  type Quorum,
+  type Reply,
+  type Voters,
+} from "../../../operator/daemons/quorum.ts";
 import { judgedSettings } from "../../../operator/hazards/left-settings.ts";
 import { type HealthFacts, observeHealth } from "../../../operator/reconciler/health/observe.ts";
 import { missingRightForCeph, reachCeph } from "../../cluster/ceph.ts";
@@ -22,10 +31,7 @@ import { known, lackOf } from "../../cluster/fact.ts";
 import { type Look, readFact } from "../../cluster/look.ts";
 import { type CheckFacts, observeChecks } from "../health-checks/observe.ts";
 
-/**
- * `hasMajority`: the Pods of most mons are ready or have just started, or the mons have shown their
- * quorum. Ceph is not asked if it is external or has no mons, or if the user lacks a right.
- */
+/** Ceph is not asked if it is external or has no mons, or if the user lacks a right. */
 export type CephAnswer =
   | {
       readonly type: "answered";
@@ -41,86 +47,115 @@ export type CephAnswer =
     }
   | {
       readonly type: "silent";
-      readonly hasMajority: boolean;
+      /** It is there if the mons have answered one question, and another one has failed. */
+      readonly quorum: Quorum;
+      readonly voters: Voters;
       readonly words: string;
-      /** The mons have given their status, and only a later question has failed. */
-      readonly hasQuorum?: true;
       /** The mons have a quorum, which refuses the admin key. */
       readonly isKeyRefused?: true;
     }
   | { readonly type: "notAsked"; readonly lacksIdentity?: boolean };
 
-/**
- * Milliseconds for each attempt to reach Ceph. The second one uses another mon's Pod: the first may
- * be on a node that has just died.
- */
-const attemptsMs = { withMajority: [3000, 4000], withoutMajority: [1500] } as const;
+/** Milliseconds for each question of the first attempt, and at least for those of the second. */
+const limitsMs = { first: 3000, second: 4000, withoutMajority: 1500 } as const;
 
-/** Asks Ceph through the Pods of its mons, of which `stopped` do not run. */
+/**
+ * Asks Ceph through the Pods of its mons.
+ *
+ * 1. The first attempt is brief, because its Pod may be on a node that has just died.
+ * 2. If it fails, one small question through another Pod gets the full time, unless too many mons
+ *    have stopped. That tells slow mons from silent ones.
+ * 3. If the mons answer it, a second attempt follows at their pace.
+ */
 export async function askCeph(
   look: Look,
   mons: readonly Stored<Deployment>[],
-  stopped: number,
+  voters: Voters,
 ): Promise<CephAnswer> {
   if (mons.length === 0) return { type: "notAsked" };
-  const hasMajority = stopped * 2 < mons.length;
+  const mayAnswer = mayMajorityRun(voters);
+  const silent = (reply: Reply, words: string) =>
+    ({ type: "silent", quorum: judgeQuorum(voters, reply), voters, words }) as const;
   const reached = await readFact(look, reachCeph(look, look.namespace, mons));
   const connection = known(reached);
   if (connection === undefined)
-    return hasMajority
+    return mayAnswer
       ? { type: "notAsked", lacksIdentity: "value" in reached }
-      : { type: "silent", hasMajority, words: "" };
-  let words = "";
-  let hasQuorum = false;
-  for (const timeoutMs of hasMajority ? attemptsMs.withMajority : attemptsMs.withoutMajority) {
+      : silent("shortSilence", "");
+
+  let hasAnswered = false;
+  const attempt = async (timeoutMs: number) => {
     const ceph = withTimeout(connection, timeoutMs);
-    try {
-      const status = await readStatus(ceph);
-      hasQuorum = status.quorum.length > 0;
-      const health = await observeHealth(ceph, status, look.clock.now());
-      const { osdMap } = health;
-      const hasMgr = status.mgrmap.available;
-      const askingCrush = orUndefined(crushDump(ceph));
-      const [checks, crush, settings, unscaled] = await Promise.all([
-        observeChecks(look, ceph, health),
-        askingCrush,
-        orUndefined(configDump(ceph).then(judgedSettings)),
-        askingCrush.then((map) => (hasMgr ? observeUnscaled(ceph, map, osdMap?.pools) : [])),
-      ]);
-      // This comes last, because a mgr that does not answer ends the session for all questions.
-      const known = { crush, osdMap: checks.osdMap, use: checks.use, status, unscaled };
-      const [space, latencies, devices] = hasMgr
-        ? await Promise.all([
-            orUndefined(observeRoom(ceph, known)),
-            orUndefined(commitLatencies(ceph)),
-            orUndefined(listDevices(ceph)),
-          ])
-        : [];
-      return {
-        type: "answered",
-        health,
-        checks: { ...checks, unscaled },
-        crush,
-        settings,
-        space,
-        latencies,
-        devices,
-      };
-    } catch (error) {
-      if (!isCephError(error)) throw error;
-      words = error.words;
-      const right = missingRightForCeph(error, look.namespace);
-      if (right === undefined && isCephError(error, "EACCES", "EPERM"))
-        return { type: "silent", hasMajority, words, isKeyRefused: true };
-      if (right === undefined) continue;
+    const status = await readStatus(ceph);
+    hasAnswered ||= status.quorum.length > 0;
+    return readDetails(look, ceph, status);
+  };
+  const attemptPatiently = async () => {
+    const sentAt = monotonicMs(look.clock);
+    const { quorum } = await quorumStatus(connection, { timeoutMs: longSilenceMs });
+    hasAnswered ||= quorum.length > 0;
+    const paceMs = Math.ceil(2 * (monotonicMs(look.clock) - sentAt));
+    return attempt(Math.min(Math.max(limitsMs.second, paceMs), longSilenceMs));
+  };
+
+  try {
+    return await attempt(mayAnswer ? limitsMs.first : limitsMs.withoutMajority).catch(
+      (error: unknown) => {
+        const isFinal = !isCephError(error) || isRefusal(error, look);
+        if (isFinal || !(mayAnswer || hasAnswered)) throw error;
+        return attemptPatiently();
+      },
+    );
+  } catch (error) {
+    if (!isCephError(error)) throw error;
+    const right = missingRightForCeph(error, look.namespace);
+    if (right !== undefined) {
       look.gaps.push(lackOf(right));
-      if (hasMajority) return { type: "notAsked" };
+      return mayAnswer ? { type: "notAsked" } : silent("shortSilence", error.words);
     }
+    if (isRefusal(error, look)) return { ...silent("answer", error.words), isKeyRefused: true };
+    return silent(hasAnswered ? "answer" : "longSilence", error.words);
   }
-  return hasQuorum
-    ? { type: "silent", hasMajority: true, hasQuorum, words }
-    : { type: "silent", hasMajority, words };
 }
+
+/** Whether Kubernetes refuses the user, or Ceph the key. Asking again would not help. */
+const isRefusal = (error: CephError, { namespace }: Look): boolean =>
+  missingRightForCeph(error, namespace) !== undefined || isCephError(error, "EACCES", "EPERM");
+
+async function readDetails(look: Look, ceph: Ceph, status: CephStatus): Promise<CephAnswer> {
+  const health = await observeHealth(ceph, status, look.clock.now());
+  const { osdMap } = health;
+  const hasMgr = status.mgrmap.available;
+  const askingCrush = orUndefined(crushDump(ceph));
+  const [checks, crush, settings, unscaled] = await Promise.all([
+    observeChecks(look, ceph, health),
+    askingCrush,
+    orUndefined(configDump(ceph).then(judgedSettings)),
+    askingCrush.then((map) => (hasMgr ? observeUnscaled(ceph, map, osdMap?.pools) : [])),
+  ]);
+  // This comes last, because a mgr that does not answer ends the session for all questions.
+  const known = { crush, osdMap: checks.osdMap, use: checks.use, status, unscaled };
+  const [space, latencies, devices] = hasMgr
+    ? await Promise.all([
+        orUndefined(observeRoom(ceph, known)),
+        orUndefined(commitLatencies(ceph)),
+        orUndefined(listDevices(ceph)),
+      ])
+    : [];
+  return {
+    type: "answered",
+    health,
+    checks: { ...checks, unscaled },
+    crush,
+    settings,
+    space,
+    latencies,
+    devices,
+  };
+}
+
+export const isQuorumLost = (ceph: CephAnswer): boolean =>
+  ceph.type === "silent" && ceph.quorum === "lost";
 
 /**
  * In an election, a mon answers with an empty quorum, whose age means nothing. Only mons with a

@@ -23,6 +23,8 @@ export interface Network {
     /** Whether it has been in an election in each of the last three minutes. */
     readonly keepsElecting: boolean;
   }[];
+  /** How many mons that Ceph misses log that they are looking for the others. */
+  readonly probing: number;
   /** Whether a mon that Ceph misses logs an error with a known remedy. */
   readonly hasKnownError: boolean;
   /** The Leases of the nodes, which each kubelet renews every 10 s. */
@@ -73,7 +75,8 @@ export async function observeNetwork(
     missed.length === 0 &&
     (cluster === undefined || isWellUnderRook(cluster)) &&
     errorOf(cluster) === undefined;
-  if (isWell) return { mons: [], hasKnownError: false, leases, policies: [], agents: [] };
+  if (isWell)
+    return { mons: [], probing: 0, hasKnownError: false, leases, policies: [], agents: [] };
   const ask = async (pod: Stored<Pod>) => {
     const log = await logOf(look, { pod, name: pod.spec?.containers[0]?.name ?? "" });
     return { pod, name: `mon ${idOf(pod)} on ${pod.spec?.nodeName}`, log };
@@ -94,6 +97,7 @@ export async function observeNetwork(
       if (found === undefined) return [];
       return { ...found, name, keepsElecting: keepsElecting(log, look.clock.now()) };
     }),
+    probing: logs.filter(({ log }) => stateOfMon(log)?.state === "probing").length,
     hasKnownError: logs.some(({ log }) => errorsIn(log).some((line) => remedyFor(line))),
     leases,
     services,

@@ -4,6 +4,14 @@
 import { type CephCluster, isExternal } from "../../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { apps, topologyLabelPrefix } from "../../../operator/cluster/for-commands.ts";
 import { labelled } from "../../../operator/daemons/lookups.ts";
+import {
+  countVoters,
+  judgeQuorum,
+  mayMajorityRun,
+  sayVoters,
+  type Voters,
+  votingMons,
+} from "../../../operator/daemons/quorum.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
 import { parseFault } from "../../../operator/reconciler/status/message.ts";
 import { quoteCode } from "../../findings/catalog.ts";
@@ -11,7 +19,7 @@ import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon, knowsDaemons } from "../absence.ts";
 import { checkProblems, helpIfExternal, namedBy } from "../health-checks/problems.ts";
 import { errorOf } from "../observe/network.ts";
-import { isUnready, type Observed, votingMons } from "../observe.ts";
+import { isUnready, type Observed } from "../observe.ts";
 import { hasJustAnswered, isChangingMons, isMonRestarting } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { topicOfFault } from "../topics.ts";
@@ -81,13 +89,13 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
   }));
   const checks = checkProblems(seen, { raised, deployments }, []);
   const isSilentForOperator = !isOperatorDown && errorOf(cluster) !== undefined;
-  if (ceph.type === "notAsked")
-    return isSilentForOperator && !(cluster && isExternal(cluster))
-      ? [noQuorum(seen)]
-      : [...(record === undefined ? [] : stoppedClientProblems(seen)), ...checks];
+  if (ceph.type === "notAsked") {
+    if (isSilentForOperator && !(cluster && isExternal(cluster))) return [silenceForOperator(seen)];
+    return [...(record === undefined ? [] : stoppedClientProblems(seen)), ...checks];
+  }
   // that has a problem of its own, and shows that the mons have a quorum
   if (ceph.isKeyRefused === true) return [];
-  if (ceph.hasMajority && isMereElection(seen, record))
+  if (ceph.quorum !== "lost" && isMereElection(seen, record))
     return [
       {
         severity: "progress",
@@ -99,27 +107,50 @@ export function cephProblems(seen: Observed, isOperatorDown: boolean): Problem[]
         follows: ["mon"],
       },
     ];
-  const lacksMons = !ceph.hasMajority || (knowsDaemons(seen) && !areMostMonsReady(seen));
-  if (ceph.hasQuorum !== true && (lacksMons || isSilentForOperator)) return [noQuorum(seen)];
-  const help = [
-    ...helpWithMons(seen),
-    advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`),
-  ];
+  const isLost =
+    ceph.quorum === "lost" || (ceph.quorum === "unknown" && areTooManyProbing(seen, ceph.voters));
+  if (isLost) return [noQuorum(seen, ceph.voters)];
   const silent = {
-    code: "CephUnreachable",
-    summary: "Ceph does not answer this command",
+    ...silence(seen, "Ceph does not answer this command"),
     detail: ceph.words,
-    help,
-  } as const;
-  return [
-    {
-      ...silent,
-      severity: isNew(seen) ? "progress" : "fault",
-      lastResort: helpUnderRook(seen),
-      follows: ["mon"],
-    },
-    ...checks,
-  ];
+    lastResort: helpUnderRook(seen),
+  };
+  if (ceph.quorum === "there") return [silent, ...checks];
+  const unknown = `the quorum is unknown (${sayVoters(ceph.voters)})`;
+  if (!isSilentForOperator)
+    return [{ ...silent, summary: `${silent.summary}, so ${unknown}` }, ...checks];
+  // The operator asks as a client does, so new clients get no answer either, whatever the cause.
+  const summary = `Ceph does not answer this command or the operator, so clients may be stopped; ${unknown}`;
+  const harm = hasRun(seen) ? ({ severity: "outage", claims: allClaims(seen) } as const) : {};
+  return [{ ...silent, summary, ...harm, explains: ["mon"] }];
+}
+
+/** A mon that probes is in no quorum, so it counts like one that has stopped. */
+function areTooManyProbing({ network: { probing } }: Observed, voters: Voters): boolean {
+  const { running, doubtful, stopped } = voters;
+  return !mayMajorityRun({ running: running - probing, doubtful, stopped: stopped + probing });
+}
+
+function silence(seen: Observed, summary: string): Problem {
+  return {
+    severity: isNew(seen) ? "progress" : "fault",
+    code: "CephUnreachable",
+    summary,
+    help: [
+      ...helpWithMons(seen),
+      advise("check that the mons are well", command`kubectl logs -l app=${apps.mon}`),
+    ],
+    follows: ["mon"],
+  };
+}
+
+/** For a user who may not ask Ceph, while the operator gets no answer. */
+function silenceForOperator(seen: Observed): Problem {
+  const summary = "Ceph does not answer the operator, so the quorum is unknown";
+  if (!knowsDaemons(seen)) return { ...silence(seen, summary), explains: ["mon"] };
+  const voters = countVoters(seen);
+  if (judgeQuorum(voters, "longSilence") === "lost") return noQuorum(seen, voters);
+  return { ...silence(seen, `${summary} (${sayVoters(voters)})`), explains: ["mon"] };
 }
 
 /**
@@ -197,18 +228,17 @@ const isNew = (seen: Observed) =>
 
 /**
  * Rook's mons are ready without a quorum, and do not say that they have met the stores of an
- * earlier cluster.
+ * earlier cluster. A cluster with OSDs has had its own quorum, so this is not its problem.
  */
 function helpUnderRook(seen: Observed): Advice | undefined {
   const text = "if mons are lost, or the nodes have an earlier cluster, see how to get it back";
-  return isRook(seen) ? advise(text, command`jackdaw recover --dry-run`) : undefined;
+  return isRook(seen) && !hasRun(seen)
+    ? advise(text, command`jackdaw recover --dry-run`)
+    : undefined;
 }
 
-function noQuorum(seen: Observed): Problem {
-  const mons = labelled(seen.deployments, "app", apps.mon);
-  const ready = knowsDaemons(seen)
-    ? `${mons.filter((mon) => !isUnready(mon)).length} of ${mons.length} mons run`
-    : "too few mons run";
+function noQuorum(seen: Observed, { running, doubtful, stopped }: Voters): Problem {
+  const ready = `${running} of ${running + doubtful + stopped} mons run`;
   const common: Omit<Problem, "severity" | "summary"> = {
     code: "NoQuorum",
     help: [

@@ -35,9 +35,12 @@ describe("with Rook's operator, jackdaw status", () => {
     expect(commandsOf(decide(await see(world)))).toEqual(["jackdaw recover"]);
   });
 
-  test.each([true, false])(
-    "leads to recover if new mons stay silent; most of their Pods are ready: %s",
-    async (hasMajority) => {
+  test.each([
+    ["unknown", { running: 1, doubtful: 0, stopped: 0 }],
+    ["lost", { running: 0, doubtful: 0, stopped: 1 }],
+  ] as const)(
+    "leads to recover if the mons of a new cluster stay silent, and their quorum is %s",
+    async (quorum, voters) => {
       const { world } = await underRook();
       await world.clock.advance(16 * 60_000);
       const seen = await see(world);
@@ -47,7 +50,7 @@ describe("with Rook's operator, jackdaw status", () => {
       const status = decide({
         ...seen,
         deployments,
-        ceph: { type: "silent", hasMajority, words: "" },
+        ceph: { type: "silent", quorum, voters, words: "" },
       } satisfies Observed);
 
       expect([status.state, commandsOf(status)]).toEqual([
@@ -78,7 +81,12 @@ describe("with Rook's operator, jackdaw status", () => {
         ...seen,
         cluster,
         workloads,
-        ceph: { type: "silent", hasMajority: true, words: "" },
+        ceph: {
+          type: "silent",
+          quorum: "unknown",
+          voters: { running: 3, doubtful: 0, stopped: 0 },
+          words: "",
+        },
       });
 
       expect(problems[0]?.code === "MonFamilyWrong").toBe(isWrong);

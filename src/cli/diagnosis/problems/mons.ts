@@ -14,6 +14,7 @@ import { adviceOf, type Trouble } from "../../../operator/daemons/trouble/troubl
 import { sayObjects } from "../../../operator/text.ts";
 import { isRook } from "../../rules/operator.ts";
 import { hasNoDaemon } from "../absence.ts";
+import { isQuorumLost } from "../observe/ask-ceph.ts";
 import type { Observed } from "../observe.ts";
 import type { Problem } from "../problem.ts";
 import type { Topic } from "../topics.ts";
@@ -41,10 +42,10 @@ export function storeProblems(
     const answer = storeAnswerOf(trouble);
     return answer === undefined ? [] : [{ ...answer, trouble }];
   });
-  const hasQuorum = ceph.type === "answered";
+  const mayHaveQuorum = ceph.type === "answered" || (ceph.type === "silent" && !isQuorumLost(ceph));
   // after a reinstallation, mons on other nodes than before form an empty cluster, which a recovery
   // replaces
-  const isInUse = hasQuorum && labelled(deployments, "app", apps.osd).length > 0;
+  const isInUse = mayHaveQuorum && labelled(deployments, "app", apps.osd).length > 0;
   return [...Map.groupBy(answers, ({ code }) => code).values()].flatMap(
     ([first, ...others]): Problem[] => {
       if (first === undefined) return [];
@@ -59,7 +60,7 @@ export function storeProblems(
           ? all.filter(({ commands = [] }) => commands.length === 0)
           : all;
       // without mons, no other daemon starts
-      const explains: Topic[] = hasQuorum ? ["mon"] : ["mon", "stores"];
+      const explains: Topic[] = mayHaveQuorum ? ["mon"] : ["mon", "stores"];
       return [
         {
           severity: "fault",

@@ -10,6 +10,7 @@ import type { ManagedObject } from "../../../operator/reconciler/kind-definition
 import { known } from "../../cluster/fact.ts";
 import { operatorProgram } from "../../rules/operator.ts";
 import { isNamedForCeph, pathOf, patience } from "../applications/waits.ts";
+import { isQuorumLost } from "../observe/ask-ceph.ts";
 import type { Managed, Observed } from "../observe.ts";
 import { type Reading, readRookStatus, unseen } from "../rook/status.ts";
 
@@ -39,7 +40,7 @@ export function objectStates(seen: Observed): ObjectState[] {
     if (home !== seen.namespace && (home === undefined || homes.has(home))) return [];
     const title = `${object.kind} ${object.metadata.namespace === seen.namespace ? object.metadata.name : pathOf(object)}`;
     const reading = readStatus(seen, managed);
-    const hasNoQuorum = seen.ceph.type === "silent" && !seen.ceph.hasMajority;
+    const hasNoQuorum = isQuorumLost(seen.ceph);
     return [{ ...managed, title, ...(reading.isReady && hasNoQuorum ? withoutQuorum : reading) }];
   });
 }

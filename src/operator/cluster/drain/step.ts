@@ -484,14 +484,16 @@ function tell(
   regime: DrainRegime | undefined,
   restStaysFor: DrainStory["restStaysFor"],
 ): string[] {
-  const inQuorum = new Set(world.ceph?.status.quorum_names ?? []);
+  const inQuorum = world.ceph?.status.quorum_names;
   const monsOut = new Map<string, string[]>();
   for (const deployment of world.deployments) {
     const { labels } = deployment.metadata;
     const id = labels?.["app"] === apps.mon ? labels["mon"] : undefined;
     const hostname = boundTo(deployment);
-    if (id !== undefined && hostname !== undefined && !inQuorum.has(id))
-      monsOut.getOrInsert(hostname, []).push(id);
+    if (id === undefined || hostname === undefined) continue;
+    // while Ceph does not answer, a mon that runs may be in quorum
+    const mayServe = inQuorum?.includes(id) ?? presenceOf(deployment).isUp;
+    if (!mayServe) monsOut.getOrInsert(hostname, []).push(id);
   }
   const closed = closedNodes(world.nodes, world.deployments, world.pods);
   return explainDrain({ closed, osds, monsOut, regime, restStaysFor, now: world.now });

@@ -81,7 +81,8 @@ export const clusterReasons = {
       "finish the maintenance, and `kubectl uncordon` the node. The message says which daemons are down, and since when. It also says until when Ceph leaves their data in place ([troubleshooting](../troubleshoot/stuck.md))",
   },
   StartingMons: {
-    meaning: "not every mon is in quorum, or a new mon is joining",
+    meaning:
+      "not every mon is in quorum, a new mon is joining, or Ceph does not answer, so that [the quorum is unknown](../troubleshoot/daemons.md#the-quorum-is-unknown)",
     helps:
       "the message names the mon, its node and its problem. It also says when the operator will replace the mon if the mon does not come back",
   },

@@ -37,6 +37,8 @@ export interface World extends CommonWorld<CephCluster> {
   readonly isOverrideUnreadable?: boolean;
   /** Whether `ceph` is absent because the mons refuse the admin key. They have a quorum then. */
   readonly isKeyRefused?: boolean;
+  /** Whether `ceph` is absent although the pass has waited `longSilenceMs`, or had no mon to ask. */
+  readonly isSilenceLong?: boolean;
   /** Those of all kinds. */
   readonly daemonTypes: readonly DaemonType[];
 }

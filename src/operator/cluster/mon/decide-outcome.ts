@@ -15,6 +15,7 @@ import {
   waiting,
   withDeadline,
 } from "../for-steps/outcome.ts";
+import { judgeQuorumInPass } from "../for-steps/quorum.ts";
 import type { World } from "../for-steps/world.ts";
 import {
   keyIsRefused,
@@ -163,8 +164,8 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
 }
 
 /**
- * Without a quorum the operator can change nothing. If a majority has been away for long, the user
- * has to help.
+ * Without an answer the operator can change nothing. If the quorum is lost, and a majority has been
+ * away for long, the user has to help.
  */
 function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   const { world, plan, placed } = findings;
@@ -172,14 +173,11 @@ function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   if (world.isKeyRefused === true)
     return waiting("CephUnreachable", keyIsRefused, unansweredAgainMs);
   const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
-  const gone = plan.views.filter(
-    (mon) =>
-      mon.isMember &&
-      mon.hasDeployment &&
-      mon.out !== undefined &&
-      (mon.movedTo !== undefined || world.now - mon.out.since > limit),
-  );
-  if (placed.length === 0 || gone.length * 2 < placed.length)
+  const isGone = ({ movedTo, out }: MonView) =>
+    out !== undefined && (movedTo !== undefined || world.now - out.since > limit);
+  const gone = plan.views.filter((mon) => mon.isMember && mon.hasDeployment && isGone(mon));
+  const isLost = judgeQuorumInPass(world) === "lost";
+  if (!isLost || placed.length === 0 || gone.length * 2 < placed.length)
     return waiting(
       "StartingMons",
       sayUnanswered(findings),

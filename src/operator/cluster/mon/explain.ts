@@ -4,6 +4,7 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { monIpAnnotation } from "../../daemons/names.ts";
 import { isAsleep } from "../../daemons/pod/asleep.ts";
 import { isReady, timeOfDay, youngest } from "../../daemons/pod/pods.ts";
+import { countVoters } from "../../daemons/quorum.ts";
 import { sayMoving, sayProgress } from "../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../daemons/rollout/roll-out.ts";
 import { daemonTrouble } from "../../daemons/trouble/daemon-trouble.ts";
@@ -16,6 +17,7 @@ import {
 } from "../../daemons/trouble/trouble.ts";
 import { apps, names } from "../for-steps/names.ts";
 import type { PlacedMon } from "../for-steps/placed-mon.ts";
+import { judgeQuorumInPass } from "../for-steps/quorum.ts";
 import type { World } from "../for-steps/world.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { type HoldReason, isRemoved, lostAt, makingRoom } from "./decide.ts";
@@ -299,8 +301,6 @@ export function sayMonHold(hold: MonHold): string {
       return "the endpoints do not list all mons yet";
     case "monChanges":
       return `mon ${hold.id} is joining or leaving`;
-    case "noQuorum":
-      return "there is no quorum";
     case "missing":
       return `mon ${hold.ids.join(", ")} is not in quorum`;
     case "silent":
@@ -356,16 +356,24 @@ function countOf({ views }: MonPlan, placed: readonly PlacedMon[]): string {
   return `${views.filter((mon) => mon.isMember && mon.isInQuorum).length} of ${placed.length}`;
 }
 
+function sayCount({ world, plan, placed }: MonFindings): string {
+  const isKnown = plan.quorum !== undefined || judgeQuorumInPass(world) === "lost";
+  if (isKnown) return `${countOf(plan, placed)} in quorum`;
+  return `${countVoters(world).running} of ${placed.length} running, quorum unknown`;
+}
+
 /** How many mons are in quorum and updated, and what keeps each of the others. */
 export function sayMons(findings: MonFindings): string {
-  const { plan, placed, rollout } = findings;
+  const { plan, rollout } = findings;
   const troubles = sayAway(findings);
-  const inQuorum = `${countOf(plan, placed)} in quorum`;
+  const count = sayCount(findings);
   const head =
     rollout.progress === undefined
-      ? `Starting mons: ${inQuorum}`
-      : `Updating mons: ${sayProgress(rollout.progress)}, ${inQuorum}`;
-  const moving = rollout.progress !== undefined && troubles.length === 0 ? sayMoving(rollout) : "";
+      ? `Starting mons: ${count}`
+      : `Updating mons: ${sayProgress(rollout.progress)}, ${count}`;
+  // without an answer, the roll-out waits for all mons, although it has changed none
+  const isMoving = rollout.progress !== undefined && plan.quorum !== undefined;
+  const moving = isMoving && troubles.length === 0 ? sayMoving(rollout) : "";
   return [head, ...troubles, ...(moving === "" ? [] : [moving])].join("; ");
 }
 
@@ -465,7 +473,7 @@ function saySilent(world: World, plan: MonPlan, placed: readonly PlacedMon[]): s
     ({ id }) => troubleOf(world, plan, id) !== undefined || !serves(podOfMon(world.pods, id)),
   );
   if (isExplained || since === undefined || world.now - since < patienceMs) return "";
-  return `; their Pods have been running since ${timeOfDay(since)}, but Ceph does not answer; check that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n ${world.context.namespace} -l app=${apps.mon}`;
+  return `; their Pods have been running since ${timeOfDay(since)}, but Ceph does not answer in time; check the load on their nodes and disks, and that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n ${world.context.namespace} -l app=${apps.mon}`;
 }
 
 /** The progress while Ceph does not answer. */

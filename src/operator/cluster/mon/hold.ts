@@ -3,7 +3,6 @@ export type MonHold =
   /** Mons in the monmap are about to become members. */
   | { readonly type: "endpointsLack" }
   | { readonly type: "monChanges"; readonly id: string }
-  | { readonly type: "noQuorum" }
   /** Other mons are not in quorum. */
   | { readonly type: "missing"; readonly ids: readonly string[] }
   /** Ceph does not answer. */

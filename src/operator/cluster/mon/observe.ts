@@ -21,6 +21,7 @@ import { appOf } from "../../daemons/labels.ts";
 import { monConfirmation, replaceMonAnnotation } from "../../daemons/mon-request.ts";
 import { wokenAt } from "../../daemons/pod/asleep.ts";
 import { mayStartSince } from "../../daemons/pod/may-start-since.ts";
+import { nodeAddress, nodeAddresses } from "../../daemons/pod/node-address.ts";
 import {
   boundTo,
   creationFailure,
@@ -42,7 +43,6 @@ import {
   outdatedByData,
   outdatedWithin,
 } from "./network/network.ts";
-import { nodeAddress, nodeAddresses } from "./network/node-address.ts";
 import { locationOf, type MonLocation } from "./placement/location.ts";
 import type { Misplaced } from "./placement/misplaced.ts";
 

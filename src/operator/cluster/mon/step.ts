@@ -13,6 +13,7 @@ import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { monPortOf } from "../../daemons/known-mons.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { requestedMonPort } from "../../daemons/msgr2-only.ts";
+import { nodeAddress } from "../../daemons/pod/node-address.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
 import { followPlan } from "../../daemons/rollout/follow-plan.ts";
@@ -45,7 +46,6 @@ import {
 } from "./explain.ts";
 import type { MonHold } from "./hold.ts";
 import { askedNetwork, contextOfMon, type MonNetwork } from "./network/network.ts";
-import { nodeAddress } from "./network/node-address.ts";
 import { removeWrongServices } from "./network/remove-wrong-services.ts";
 import { hasAddressInDoubt, type MonView } from "./observe.ts";
 import { monFields } from "./placement/explain-placement.ts";
@@ -419,6 +419,6 @@ function holdOf({ views, decision }: MonPlan, id: string): MonHold | undefined {
   const [only] = views.filter((mon) => mon.isMember);
   if (map.length <= 1 && only?.id === id) return undefined;
   const missing = map.filter((mon) => mon.id !== id && !mon.isInQuorum);
-  if (map.length === 0) return { type: "noQuorum" };
+  if (map.length === 0) return { type: "silent" };
   return missing.length === 0 ? undefined : { type: "missing", ids: missing.map((mon) => mon.id) };
 }

@@ -1,13 +1,14 @@
-import { Deployment, Pod } from "../../../library/kube/index.ts";
+import { Deployment, Node, Pod } from "../../../library/kube/index.ts";
 import { type CephCluster, isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
 import { type CephStatus, clusterStatus } from "../../ceph/commands/cluster.ts";
+import { atCephsPace } from "../../ceph/limits.ts";
 import { apps } from "../../daemons/names.ts";
-import { mayRunSince } from "../../daemons/pod/pods.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import { recheck } from "../pass/outcome.ts";
 import { cephIdentity } from "./ceph-identity.ts";
+import { limitFirstQuestion, listMonStarts } from "./first-question.ts";
 import { reachExternal, sayExternalObstacle } from "./reach-external.ts";
 
 /** The connection to a cluster, or why Ceph is unreachable. */
@@ -17,8 +18,7 @@ export type Reached =
   | { readonly state: "unreachable"; readonly message: string; readonly recheckAfterMs?: number };
 
 /**
- * Checks whether the Ceph cluster of a CephCluster responds, with a short timeout. Only Ceph itself
- * can show that.
+ * Checks whether the Ceph cluster of a CephCluster responds. Only Ceph itself can show that.
  */
 export async function reachCeph(
   deps: OperatorDependencies,
@@ -38,29 +38,29 @@ export async function reachCeph(
   }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
-  if (!pods.some((pod) => mayRunSince(pod, deps.clock.now()) !== undefined))
+  const now = deps.clock.now();
+  if (listMonStarts({ pods, now }).length === 0)
     return {
       state: "unreachable",
       message: `no mon of the cluster in namespace ${namespace} is running`,
     };
-  const identity = await cephIdentity(
-    deps.kube,
-    namespace,
-    await deps.kube.list(Deployment, { namespace, labels }),
-  );
+  const deployments = await deps.kube.list(Deployment, { namespace, labels });
+  const identity = await cephIdentity(deps.kube, namespace, deployments);
   if (identity === undefined)
     return {
       state: "unreachable",
       message: `the cluster in namespace ${namespace} has no mons yet`,
     };
-  const connection = deps.connector.connect(identity);
+  const connection = atCephsPace(deps.connector.connect(identity), deps.clock);
+  const nodes = await deps.kube.list(Node);
+  const limitMs = limitFirstQuestion({ cluster, deployments, pods, nodes, now });
   try {
     return {
       state: "reached",
       connection,
       status: await clusterStatus(connection, {
         signal,
-        timeoutMs: Math.max(deps.cephPatienceMs, 2000),
+        timeoutMs: Math.max(deps.cephPatienceMs, 2000, limitMs),
       }),
     };
   } catch (error) {

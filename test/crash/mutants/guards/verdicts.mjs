@@ -94,7 +94,7 @@ export const mutants = [
   {
     name: "verdict-new-mon-has-a-vote",
     what: "a mon that has yet to join counts against the quorum",
-    file: "src/cli/diagnosis/observe.ts",
+    file: "src/operator/daemons/quorum.ts",
     find: "return isJoining ?",
     put: "return false ?",
     test: "src/cli/diagnosis/planned-work.test.ts",

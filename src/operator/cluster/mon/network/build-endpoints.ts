@@ -8,12 +8,12 @@ import {
 import { clusterSecret } from "../../../daemons/pod/cluster-secret.ts";
 import type { BuildContext } from "../../../daemons/pod/context.ts";
 import { ownedBy } from "../../../daemons/pod/metadata.ts";
+import { nodeAddresses } from "../../../daemons/pod/node-address.ts";
 import { notReloaded } from "../../../daemons/pod/not-reloaded.ts";
 import { hostnameOf } from "../../../daemons/pod/schedulable-nodes.ts";
 import { disasterProtection, names } from "../../for-steps/names.ts";
 import type { PlacedMon } from "../../for-steps/placed-mon.ts";
 import { withClusterMetadata } from "../../pods/cluster-metadata.ts";
-import { nodeAddresses } from "./node-address.ts";
 
 /**
  * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the

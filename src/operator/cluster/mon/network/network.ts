@@ -6,8 +6,8 @@ import {
 } from "../../../../library/kube/index.ts";
 import type { NormalizedClusterSpec } from "../../../api/ceph-cluster/defaults.ts";
 import type { DaemonContext } from "../../../daemons/pod/context.ts";
+import { nodeAddresses } from "../../../daemons/pod/node-address.ts";
 import type { MonLocation } from "../placement/location.ts";
-import { nodeAddresses } from "./node-address.ts";
 
 /**
  * The network in which a mon listens permanently: the host network or the Pod network behind a

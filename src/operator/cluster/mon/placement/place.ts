@@ -1,11 +1,11 @@
 import type { IpFamily, Node, Stored } from "../../../../library/kube/index.ts";
+import { nodeAddress } from "../../../daemons/pod/node-address.ts";
 import {
   hostnameOf,
   isNodeReady,
   type isSchedulable,
 } from "../../../daemons/pod/schedulable-nodes.ts";
 import type { MonNetwork } from "../network/network.ts";
-import { nodeAddress } from "../network/node-address.ts";
 import type { MonView } from "../observe.ts";
 import type { BarredNodes, NodeBar } from "./barred-nodes.ts";
 import { findPlaces } from "./known.ts";

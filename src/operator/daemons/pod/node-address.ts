@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
-import { familyOf, type IpFamily, type Node } from "../../../../library/kube/index.ts";
-import { monIpAnnotation } from "../../../daemons/names.ts";
+import { familyOf, type IpFamily, type Node } from "../../../library/kube/index.ts";
+import { monIpAnnotation } from "../names.ts";
 
 /**
  * The address of a mon on the host network of this node: from the node's annotation, else its first

@@ -71,14 +71,6 @@ export const records: readonly RecordMark[] = [
     ifLost: "The operator assumes that the spec was edited after the failure.",
   },
   {
-    place: "key of a Secret",
-    keys: ["mon_joining"],
-    on: "the Secret `rook-ceph-config`",
-    is: "progress",
-    says: "which mons were not yet in the monmap when Ceph last answered",
-    ifLost: "The operator restores the record when Ceph next answers.",
-  },
-  {
     place: "ConfigMap",
     keys: ["rook-ceph-mon-endpoints/outOfQuorum"],
     on: "the cluster's namespace",

@@ -188,8 +188,8 @@ export const builtObjects: BuiltObjects = {
   "mon-service": built(monService, plain, mon),
   "mon-service-that-was-lost": built(monService, plain, mon, mon.address),
   "mon-service-rich": built(monService, rich, newMon),
-  "mon-config-secret": built(configSecret, plain, [mon], { joining: [], exists: false }),
-  "mon-config-secret-rich": built(configSecret, rich, mons, { joining: ["c"], exists: true }),
+  "mon-config-secret": built(configSecret, plain, [mon], { exists: false }),
+  "mon-config-secret-rich": built(configSecret, rich, mons, { exists: true }),
   "mon-endpoints": built(endpointsConfigMap, plain, [mon], {
     maxMonId: 0,
     outOfQuorum: [],

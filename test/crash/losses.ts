@@ -113,11 +113,6 @@ export const losses: readonly Loss[] = [
     advice: /^Cannot check file system .* set the annotation/,
   },
   { name: "noSurge", key: "maxSurge: 0", find: rollOutsWithoutRoom },
-  {
-    name: "joiningMons",
-    key: "mon_joining",
-    find: deletions(Secret, ({ data }) => Boolean(data?.["mon_joining"])),
-  },
   { name: "absentMons", key: "rook-ceph-mon-endpoints/outOfQuorum", find: absentMons },
   { name: "boundBucket", key: "status.phase", find: boundBuckets },
 ];

@@ -137,7 +137,6 @@ describe("a lost record of progress", () => {
     rotation: "rotation-of-a-client",
     mdsKeys: "delete-filesystem",
     noSurge: "change-object-store-without-room",
-    joiningMons: "change-mon-count-1-to-3",
     absentMons: "mon-failover-node-lost",
     boundBucket: "create-bucket-claim",
   };

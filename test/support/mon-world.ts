@@ -46,7 +46,6 @@ export async function monsOf(world: TestWorld) {
     outOfQuorum: endpoints["outOfQuorum"],
     members: plain("mon_initial_members").replaceAll(",", ""),
     hosts: plain("mon_host").split("],[").length,
-    joining: plain("mon_joining"),
     deployments: lettersOf(await world.names(Deployment)),
     services: lettersOf(await world.names(Service)),
     monmap: (world.ceph.state()?.mons ?? [])
@@ -64,7 +63,6 @@ export const allAre = (letters: string, maxMonId: string) => ({
   outOfQuorum: "",
   members: letters,
   hosts: letters.length,
-  joining: "",
   deployments: letters,
   services: letters,
   monmap: letters,

@@ -19,8 +19,6 @@ data:
   mon_host: W3YyOjEwLjk2LjAuMTozMzAwLHYxOjEwLjk2LjAuMTo2Nzg5XSxbdjI6W2ZkMDA6OjNdOjMzMDBd
   # a,c
   mon_initial_members: YSxj
-  # c
-  mon_joining: Yw==
   # true
   mon_cluster_exists: dHJ1ZQ==
   # iostat nfs prometheus dashboard balancer

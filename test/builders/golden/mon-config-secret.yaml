@@ -20,8 +20,6 @@ data:
   # a
   mon_initial_members: YQ==
   #
-  mon_joining: ""
-  #
   mon_cluster_exists: ""
   # iostat nfs prometheus
   mgr_initial_modules: aW9zdGF0IG5mcyBwcm9tZXRoZXVz

@@ -169,12 +169,6 @@ spec:
               value: 11111111-2222-3333-4444-555555555555
             - name: ADMIN_SOCKET
               value: <admin-socket.py>
-            - name: MON_JOINING
-              valueFrom:
-                secretKeyRef:
-                  name: rook-ceph-config
-                  key: mon_joining
-                  optional: true
             - name: CLUSTER_EXISTS
               valueFrom:
                 secretKeyRef:

@@ -57,7 +57,7 @@ const startMon = `
 mkdir -p /etc/ceph/keyring-store
 keyring=/etc/ceph/keyring-store/keyring
 printf '[%s]\\n\\tkey = %s\\n\\tcaps mon = "allow *"\\n' mon. "$2" client.admin "$2" >$keyring
-export MON_ID=z MON_MEMBERS=z MON_JOINING=z MON_HOST='[v2:127.0.0.2:3300]' FSID=${fsid} MGR_MODULES=iostat
+export MON_ID=z MON_MEMBERS=z MON_HOST='[v2:127.0.0.2:3300]' FSID=${fsid} MGR_MODULES=iostat
 printf '[global]\\nfsid = %s\\nmon_host = %s\\nkeyring = %s\\nmon_data_avail_crit = 0\\n' $FSID "$MON_HOST" $keyring >/etc/ceph/ceph.conf
 bash -c "$1" mon --id=z --setuser=ceph --setgroup=ceph >&2
 ceph --connect-timeout=30 fsid

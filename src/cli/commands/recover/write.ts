@@ -250,7 +250,7 @@ export async function writeEndpoints(
   const maxMonId = Math.max(usedIndex, ...mons.map(({ id }) => daemonIndex(id)));
   const endpoints = endpointsConfigMap(context, mons, { maxMonId, outOfQuorum: [], nodes });
   await kube.apply(ConfigMap, endpoints, { fieldManager });
-  await kube.apply(Secret, configSecret(context, mons, { joining: [], exists: true }), {
+  await kube.apply(Secret, configSecret(context, mons, { exists: true }), {
     fieldManager,
   });
 }

@@ -5,7 +5,7 @@ import { isSecretName, isSwitch, type Witness } from "./withhold.ts";
 
 /** Keys of Secrets whose values are names and addresses, without which a report is hard to read. */
 const publicKeys =
-  /^(?:fsid|ceph-username|cluster(?:-name)?|pool|mon_(?:host|initial_members|joining)|mgr_initial_modules|(?:user|admin)ID)$/;
+  /^(?:fsid|ceph-username|cluster(?:-name)?|pool|mon_(?:host|initial_members)|mgr_initial_modules|(?:user|admin)ID)$/;
 
 /** Shorter secrets are in every text by chance. */
 const shortest = 4;

@@ -114,7 +114,6 @@ describe("the number of mons", () => {
     expect(await monsOf(world)).toMatchObject({
       endpoints: "abcd",
       members: "abcd",
-      joining: "d",
       monmap: "abc",
     });
     const order = world.kube.writes().map(({ kind, name }) => `${kind} ${name}`);

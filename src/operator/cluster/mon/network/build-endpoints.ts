@@ -16,19 +16,18 @@ import type { PlacedMon } from "../../for-steps/placed-mon.ts";
 import { withClusterMetadata } from "../../pods/cluster-metadata.ts";
 
 /**
- * The Secret with the mons' endpoints for the daemons. `joining` are mons that are not in the
- * monmap yet; `exists`: the cluster has data that is lost without the mons' maps. It also lists
- * mons that are out of quorum, because one may be back, and daemons try several at the same time.
+ * The Secret with the mons' endpoints for the daemons. `exists`: the cluster has data that is lost
+ * without the mons' maps. It also lists mons that are out of quorum, because one may be back, and
+ * daemons try several at the same time.
  */
 export function configSecret(
   context: BuildContext,
   mons: readonly PlacedAddress[],
-  { joining, exists }: { readonly joining: readonly string[]; readonly exists: boolean },
+  { exists }: { readonly exists: boolean },
 ): Secret {
   const secret = clusterSecret(context, names.config, {
     mon_host: formatMonHost(mons.map(({ address, port }) => monAddressAt(address, port))),
     mon_initial_members: mons.map((mon) => mon.id).join(","),
-    [joiningKey]: joining.join(","),
     [clusterExistsKey]: exists ? "true" : "",
     [initialModulesKey]: initialModules(context),
   });
@@ -93,12 +92,6 @@ export function endpointsConfigMap(
   // the daemons of Rook use it until the operator has taken them over
   return notReloaded(endpoints);
 }
-
-/**
- * Key of the Secret `rook-ceph-config` with the mons that join an existing cluster. It is not part
- * of the Pod template, so a change restarts no mon.
- */
-export const joiningKey = "mon_joining";
 
 /**
  * Key of the Secret `rook-ceph-config` that is not empty if the cluster has data: then mons without

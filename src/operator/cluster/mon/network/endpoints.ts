@@ -8,7 +8,7 @@ import { type PlacedMon } from "../../for-steps/placed-mon.ts";
 import type { World } from "../../for-steps/world.ts";
 import type { MonPlan } from "../plan.ts";
 import { updateActiveMons } from "./active-mons.ts";
-import { configSecret, endpointsConfigMap, joiningKey } from "./build-endpoints.ts";
+import { configSecret, endpointsConfigMap } from "./build-endpoints.ts";
 
 /**
  * Milliseconds out of quorum below which a mon is not recorded: a restarted mon is back by then.
@@ -24,6 +24,17 @@ function hasOsds({ deployments, context }: World): boolean {
   return deployments.some((each) => appOf(each) === apps.osd && isOwnedBy(each, context.owner.uid));
 }
 
+function findMonsOutOfQuorum({ objects, quorum }: MonPlan, ids: readonly string[]): string[] {
+  const listed = (objects.endpoints?.data?.["outOfQuorum"] ?? "").split(",");
+  const recorded = listed.filter((id) => ids.includes(id));
+  // Ceph does not answer, so its last answer stays.
+  if (quorum === undefined) return recorded;
+  const absent = ids.filter((id) => quorum.map.has(id) && !quorum.inQuorum.has(id));
+  // A mon that restarts is back within seconds, so add no mon just after an election.
+  if (quorum.ageMs < settledQuorumMs) return absent.filter((id) => recorded.includes(id));
+  return absent;
+}
+
 /**
  * Writes the mons' endpoints: first to the ConfigMap for users and tools, then to the Secret for
  * daemons. Both list the wanted mons in the monmap and the mons that are joining. The operator
@@ -37,21 +48,10 @@ export async function writeEndpoints(
   plan: MonPlan,
   mons: readonly PlacedMon[],
 ): Promise<void> {
-  const { objects, quorum, lastIndex } = plan;
+  const { objects, lastIndex } = plan;
   const { kube, live } = act;
   const ids = mons.map((mon) => mon.id);
-  const said = (text: string | undefined) =>
-    (text ?? "").split(",").filter((id) => ids.includes(id));
-  const outBefore = said(objects.endpoints?.data?.["outOfQuorum"]);
-  // while Ceph does not answer, its last answer stays valid
-  const out =
-    quorum === undefined
-      ? outBefore
-      : ids.filter((id) => quorum.map.has(id) && !quorum.inQuorum.has(id));
-  const outOfQuorum =
-    quorum !== undefined && quorum.ageMs < settledQuorumMs
-      ? out.filter((id) => outBefore.includes(id))
-      : out;
+  const outOfQuorum = findMonsOutOfQuorum(plan, ids);
   const maxMonId = Math.max(lastIndex, ...ids.map(daemonIndex));
   const endpoints = endpointsConfigMap(world.context, mons, {
     maxMonId,
@@ -70,9 +70,7 @@ export async function writeEndpoints(
 
   const { namespace } = world.context;
   const before = await kube.get(Secret, { namespace, name: names.config });
-  const joiningBefore = said(Buffer.from(before?.data?.[joiningKey] ?? "", "base64").toString());
-  const joining = quorum === undefined ? joiningBefore : ids.filter((id) => !quorum.map.has(id));
-  const secret = configSecret(world.context, mons, { joining, exists: hasOsds(world) });
+  const secret = configSecret(world.context, mons, { exists: hasOsds(world) });
   if (before !== undefined && isApplied(secret, before, applier)) return;
   if (isRight && !plan.isLive) {
     const now = await live.get(ConfigMap, { namespace, name: names.endpoints });

@@ -24,7 +24,7 @@ import { settingsOf } from "../../pods/component-settings.ts";
 import { monType } from "../../pods/daemon-types.ts";
 import { monPlacementIn } from "../../pods/placement.ts";
 import { crushName } from "../../storage/crush-name.ts";
-import { clusterExistsKey, initialModulesKey, joiningKey } from "../network/build-endpoints.ts";
+import { clusterExistsKey, initialModulesKey } from "../network/build-endpoints.ts";
 import bindScript from "./bind-msgr2.sh";
 import { dataVolume } from "./claim.ts";
 import leaveLastScript from "./leave-last.sh";
@@ -203,7 +203,6 @@ function monVariables({ fsid }: DaemonContext, { id }: PlacedMon): EnvVar[] {
     { name: "MON_MEMBERS", value: "$(ROOK_CEPH_MON_INITIAL_MEMBERS)" },
     { name: "FSID", value: fsid },
     { name: "ADMIN_SOCKET", value: adminSocketScript },
-    config("MON_JOINING", joiningKey),
     config("CLUSTER_EXISTS", clusterExistsKey),
     config("MGR_MODULES", initialModulesKey),
   ];

@@ -72,7 +72,6 @@ function start(
         MON_ID: "a",
         MON_HOST: "[v2:192.0.2.1:3300]",
         MON_MEMBERS: "a",
-        MON_JOINING: "a",
         FSID: "its-fsid",
         ...env,
       },
@@ -82,7 +81,8 @@ function start(
 }
 
 test("a mon starts with its store, and creates it first if it is missing", () => {
-  const node = { NODE_NAME: "node1", MGR_MODULES: "iostat" };
+  // a new cluster has no mon z, so the mon keeps the usual timeouts
+  const node = { NODE_NAME: "node1", MGR_MODULES: "iostat", MON_MEMBERS: "z" };
 
   expect(start(node, "its cluster")).toBe("ceph-mon --id=a");
   rmSync(join(root, "var"), { recursive: true });
@@ -121,7 +121,6 @@ exec() { wait; echo "$@" >&3; }
     start({
       MGR_MODULES: "",
       MAKES_STORE: "yes",
-      MON_JOINING: "",
       ADMIN_SOCKET: "",
       PROGRAMS: later,
     }).split("\n"),
@@ -153,7 +152,6 @@ exec() { wait; echo "$@" >&3; }
     start({
       MON_HOST: "[v2:192.0.2.1:3300],[v2:192.0.2.2:3300],[v2:192.0.2.3:3300]",
       MON_MEMBERS: "a,b,c",
-      MON_JOINING: "",
       CLUSTER_EXISTS: "true",
       MGR_MODULES: "",
       MAKES_STORE: "yes",

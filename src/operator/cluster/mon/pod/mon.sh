@@ -1,6 +1,6 @@
 # Creates the mon's store on its first start, then runs the mon. Environment:
 #   MON_ID; FSID; MGR_MODULES
-#   MON_HOST (mon_host form); MON_MEMBERS (a,b,c, in the order of MON_HOST); MON_JOINING (those of them that join an existing cluster)
+#   MON_HOST (mon_host form); MON_MEMBERS (a,b,c, in the order of MON_HOST)
 #   MON_CLAIM: the volume claim with the store; otherwise it is in dataDirHostPath
 #   ADMIN_SOCKET: the script that sends commands to an admin socket
 #   CLUSTER_EXISTS: not empty if the cluster has data that is lost without the mons' maps
@@ -67,17 +67,15 @@ else
   rmdir "$store/new"
   # only the first leader of a new cluster reads this: enabling modules later restarts the mgr
   first=("--mgr-initial-modules=$MGR_MODULES")
-  case ",${MON_JOINING:-},/a,b,c,d,e,f,g,h,i," in
-    *",$MON_ID,"*/*) ;; # the others have a quorum, which shorter timeouts would only disturb
-    */"$MON_MEMBERS",*)
-      # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
-      # shorter timeouts. In an existing cluster, this mon has only lost its store, and the others have the usual timeouts.
-      [ -n "${CLUSTER_EXISTS:-}" ] || (
-        until short_timeouts set 2>/dev/null; do sleep 0.1; done
-        sleep 60
-        until short_timeouts unset; do sleep 1; done
-      ) &
-      ;;
-  esac
+  # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
+  # shorter timeouts. In an existing cluster, this mon is added or has lost its store, and the others have the usual timeouts.
+  letters=a,b,c,d,e,f,g,h,i,
+  if [[ $letters == "$MON_MEMBERS",* ]]; then
+    [ -n "${CLUSTER_EXISTS:-}" ] || (
+      until short_timeouts set 2>/dev/null; do sleep 0.1; done
+      sleep 60
+      until short_timeouts unset; do sleep 1; done
+    ) &
+  fi
 fi
 exec ceph-mon "$@" ${first[@]+"${first[@]}"}

@@ -1,7 +1,13 @@
 import * as http from "node:http";
 import * as https from "node:https";
+import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
-import { createSecureContext, getCACertificates, type SecureContext } from "node:tls";
+import {
+  checkServerIdentity,
+  createSecureContext,
+  getCACertificates,
+  type SecureContext,
+} from "node:tls";
 import type { ClusterCredentials, TlsOptions } from "../credentials/cluster-credentials.ts";
 import { ConfigurationError } from "../credentials/configuration-error.ts";
 import { KubeError } from "../kube-error.ts";
@@ -145,11 +151,24 @@ function newAgent(
         ...common,
         // shared by all connections: otherwise, each would store the parsed certificates again
         secureContext: secureContextOf(tls, server),
-        ...(servername === undefined ? {} : { servername }),
+        ...(servername === undefined ? {} : serverNameOptions(servername)),
         ...(rejectUnauthorized === undefined ? {} : { rejectUnauthorized }),
       });
   if (isSocks) connectThroughSocks(agent, proxy);
   return agent;
+}
+
+/**
+ * TLS has no place for an IP address as the server's name, and Node refuses one. Like kubectl, this
+ * then sends no name, and requires that address in the certificate.
+ */
+function serverNameOptions(name: string): https.AgentOptions {
+  const address = withoutBrackets(name);
+  if (isIP(address) === 0) return { servername: name };
+  return {
+    servername: "",
+    checkServerIdentity: (_host, certificate) => checkServerIdentity(address, certificate),
+  };
 }
 
 /**

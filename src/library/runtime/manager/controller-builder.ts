@@ -84,9 +84,10 @@ export interface ControllerBuilder<T extends KubeObject> {
   triggeredBy(...triggers: readonly Trigger[]): this;
   /**
    * Adds a finalizer before the first pass. When the object is deleted, `cleanUp` runs instead of
-   * the reconciler, until it ends without an error and without `requeueAfterMs`. Children need no
-   * finalizer. `name` has a domain: `example.org/cleanup`. The deletion of an object with this
-   * finalizer triggers a pass, whatever the controller's `when` says.
+   * the reconciler, until it ends without an error and without `requeueAfterMs`, and all steps of
+   * its `runSteps` are done. Children need no finalizer. `name` has a domain:
+   * `example.org/cleanup`. The deletion of an object with this finalizer triggers a pass, whatever
+   * the controller's `when` says.
    */
   finalize(name: string, cleanUp: ReconcileFunction<T>): this;
   /**

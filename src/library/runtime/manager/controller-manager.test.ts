@@ -13,15 +13,19 @@ import {
 } from "../../kube/index.ts";
 import { createFakeKube, createVirtualClock } from "../../simkube/index.ts";
 import {
+  blocked,
   type ControllerManagerOptions,
   changed,
   createManager,
   currentCondition,
   defineResource,
+  done,
   matching,
   type ObjectOf,
   type ReconcileFunction,
+  runSteps,
   TerminalError,
+  waiting,
 } from "../index.ts";
 
 const Widget = defineResource({
@@ -375,6 +379,61 @@ test("a finalizer is added before the first pass, and stays until the clean-up i
   isBusy = false;
   await settle();
   expect(await kube.get(Widget, key)).toBeUndefined();
+});
+
+describe("a clean-up with steps", () => {
+  const fail = (error: Error) => () => Promise.reject(error);
+
+  test.each([
+    ["is blocked", () => blocked("NoKey", "The Secret has no key."), "NoKey"],
+    ["waits", () => waiting("Draining", "Clients are connected."), "Draining"],
+    ["waits for a time", () => waiting("Draining", "Clients are connected.", 5000), "Draining"],
+    ["throws", fail(new Error("no answer")), "StepFailed"],
+    ["throws a TerminalError", fail(new TerminalError("The key is wrong.")), "StepFailed"],
+  ])("keeps the finalizer while a step %s", async (_, unfinished, reason) => {
+    const { kube, manager, run, settle, ready, count } = await begin();
+    let isRepaired = false;
+    let isUnregistered = false;
+    manager
+      .controller(Widget)
+      .finalize("example.org/cleanup", (_widget, pass) =>
+        runSteps(pass, async (steps) => {
+          const first = await steps.run("key", () => (isRepaired ? done : unfinished()));
+          const unregister = () => {
+            isUnregistered = true;
+            return done;
+          };
+          await steps.run("unregister", unregister, { needs: [first] });
+        }),
+      )
+      .reconcile(count);
+    await run();
+
+    await kube.delete(Widget, key);
+    await settle();
+    expect((await ready())?.reason).toBe(reason);
+
+    // no watch reports the repair
+    isRepaired = true;
+    for (let second = 0; second < 10; second++) await settle();
+    expect([isUnregistered, await kube.get(Widget, key)]).toEqual([true, undefined]);
+  });
+
+  test("keeps the finalizer if it does not return the result of its steps", async () => {
+    const { kube, manager, run, settle, ready, count } = await begin();
+    manager
+      .controller(Widget)
+      .finalize("example.org/cleanup", async (_widget, pass) => {
+        await runSteps(pass, async ({ report }) => report(blocked("NoKey", "It has no key.")));
+      })
+      .reconcile(count);
+    await run();
+
+    await kube.delete(Widget, key);
+    await settle();
+
+    expect((await ready())?.reason).toBe("NoKey");
+  });
 });
 
 describe("triggers", () => {

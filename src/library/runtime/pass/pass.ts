@@ -63,6 +63,8 @@ export interface Pass<T extends KubeObject = KubeObject> extends Children {
   readonly setCondition: (condition: ConditionInput) => void;
   /** True for a Node or a Pod. `runSteps` then leaves the condition `Ready` as it is. */
   readonly isReadySetByKubelet?: boolean;
+  /** In a clean-up: the finalizer stays after this pass. `runSteps` calls it unless all is done. */
+  readonly keepFinalizer?: () => void;
   /** Records an event about the object, in the background. */
   readonly record: (note: EventNote) => void;
   /**
@@ -156,10 +158,18 @@ export function createObjectReconciler<T extends KubeObject>(
     }
     if (finalizer === undefined || !hasFinalizer(object, finalizer.name)) return {};
     // the spec is not checked: an invalid one must not block the deletion
-    const result = await run(object, finalizer.cleanUp);
+    let isUnfinished = false;
+    const keepFinalizer = () => {
+      isUnfinished = true;
+    };
+    const result = await run(object, (stored, pass) =>
+      finalizer.cleanUp(stored, { ...pass, keepFinalizer }),
+    );
     // no delay would mean no further pass
     if (result.requeueAfterMs !== undefined)
       return result.requeueAfterMs > 0 ? result : { requeueAfterMs: 1_000 };
+    // a clean-up concerns other systems, whose changes no watch reports
+    if (isUnfinished) return { requeueAfterMs: 3_000, poll: { finding: "clean-up" } };
     signal.throwIfAborted();
     // the status may have been written since
     const now = await kube.get(kind, keyOf(object));

@@ -10,7 +10,10 @@ import { blocked, type StepOutcome } from "./outcome.ts";
 import { createStepRunner, type StepRunner } from "./step-runner.ts";
 import { summarizeSteps } from "./summarize-steps.ts";
 
-type StepPass = Pick<Pass, "setCondition" | "isReadySetByKubelet" | "record" | "log" | "signal">;
+type StepPass = Pick<
+  Pass,
+  "setCondition" | "isReadySetByKubelet" | "keepFinalizer" | "record" | "log" | "signal"
+>;
 
 const retryAfterMs = 3000;
 const allDone = { reason: "ReconcileSucceeded", message: "Everything matches the spec." } as const;
@@ -27,6 +30,7 @@ const unexplained = { reason: "Reconciling", message: "A step has yet to run." }
  * 4. A step that throws is blocked with the reason `StepFailed`, and the next pass follows after
  *    3 s, except for a `TerminalError`; that delay grows while the failure lasts. Only a conflict
  *    ends the pass, which is then retried.
+ * 5. In a clean-up, the finalizer stays until all steps are done.
  *
  * @example
  * manager.controller(Widget).reconcile(({ spec }, pass) =>
@@ -63,6 +67,7 @@ export async function runSteps<Reason extends string = string>(
   pass.setCondition({ type: "Progressing", status: isProgressing, reason, message });
   if (pass.isReadySetByKubelet !== true)
     pass.setCondition({ type: "Ready", status: isReady, reason, message });
+  if (!isReady) pass.keepFinalizer?.();
   return nextPassAfter(outcomes);
 }
 

@@ -2,10 +2,13 @@ import {
   type CachedKube,
   type Clock,
   createScopedKube,
+  createServerTime,
   type HttpKube,
   type Kube,
   type KubeReader,
   type Logger,
+  Node,
+  type ServerTime,
   type Stored,
 } from "../library/kube/index.ts";
 import {
@@ -26,6 +29,7 @@ import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import { names } from "./daemons/names.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
 import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
+import { createClusterClock } from "./reconciler/clock/cluster-clock.ts";
 import { createReconciler } from "./reconciler/create-reconciler.ts";
 import { heldKinds, withOnDemand } from "./reconciler/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconciler/dependencies.ts";
@@ -58,7 +62,10 @@ export interface OperatorParts {
     reader: KubeReader,
     triggerNamespace: (namespace: string) => void,
   ) => CephConnector;
+  /** The machine's own clock. */
   readonly clock: Clock;
+  /** What the answers to the clients say of the time. Without it, the operator trusts `clock`. */
+  readonly serverTime?: ServerTime;
   /** Uniform in [0, 1). */
   readonly random: () => number;
   readonly randomBytes: (count: number) => Uint8Array;
@@ -130,8 +137,12 @@ export interface Operator {
  * runs before `manager.run`.
  */
 export function assembleOperator(parts: OperatorParts): Operator {
-  const { kube, clock, random, log, metrics, namespace, watchNamespace, identity, closeKube } =
-    parts;
+  const { kube, random, log, metrics, namespace, watchNamespace, identity, closeKube } = parts;
+  const clusterClock = createClusterClock(
+    parts.clock,
+    parts.serverTime ?? createServerTime(parts.clock),
+  );
+  const { clock } = clusterClock;
   const controllers: ControllerHandle[] = [];
   const triggerAll = (only?: string): void =>
     controllers.forEach(({ enqueueAll }) => enqueueAll(only));
@@ -156,8 +167,12 @@ export function assembleOperator(parts: OperatorParts): Operator {
         ...withOnDemand(heldKinds(operatorKinds, watchNamespace), operatorKinds, namespace),
         home: CephCluster,
         onRecovered: triggerAll,
+        onChange: (kind, change) => {
+          if (kind.kind === Node.kind) clusterClock.noteNode(change.object, change.type);
+          options.onChange(kind, change);
+        },
       });
-      metrics.objects(() => readinessOfServed(cache, parts));
+      metrics.objects(() => readinessOfServed(cache, parts, clock));
       parts.onCache?.(cache);
       return cache;
     },
@@ -177,6 +192,8 @@ export function assembleOperator(parts: OperatorParts): Operator {
   const dependencies = dependenciesOf(parts, {
     kube: manager.kube,
     connector,
+    clock,
+    clockDifferences: clusterClock.differences,
     events: manager.events,
     hasCsi: () => csi.hasCsi(),
   });
@@ -263,8 +280,8 @@ function sourceOfCache(kube: Kube, { watchNamespace: namespace, log }: OperatorP
 }
 
 /** For the metrics: how long each object that this operator serves has not been Ready. */
-async function readinessOfServed(cache: CachedKube, parts: OperatorParts) {
-  const { watchNamespace, clock, servesAllMetrics = false } = parts;
+async function readinessOfServed(cache: CachedKube, parts: OperatorParts, clock: Clock) {
+  const { watchNamespace, servesAllMetrics = false } = parts;
   if (!(servesAllMetrics || (await isMonitored(cache, parts)))) return [];
   const served = [];
   for (const definition of operatorKinds) {
@@ -304,13 +321,15 @@ function intervalOf(
 /** The dependencies of the reconcilers. */
 function dependenciesOf(
   parts: OperatorParts,
-  made: Pick<OperatorDependencies, "kube" | "connector" | "events" | "hasCsi">,
+  made: Pick<
+    OperatorDependencies,
+    "kube" | "connector" | "clock" | "clockDifferences" | "events" | "hasCsi"
+  >,
 ): OperatorDependencies {
-  const { kube, clock, log, randomBytes, namespace, cephPatienceMs } = parts;
+  const { kube, log, randomBytes, namespace, cephPatienceMs } = parts;
   return {
     ...made,
     live: kube,
-    clock,
     log,
     random: randomBytes,
     inTurn: createLane(1),

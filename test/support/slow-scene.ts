@@ -4,7 +4,13 @@ import { Registry } from "prom-client";
 import { decide } from "../../src/cli/diagnosis/decide.ts";
 import { observe } from "../../src/cli/diagnosis/observe.ts";
 import { type Clock, sleepBy } from "../../src/library/kube/clock.ts";
-import type { Kind, Kube, LogFields, Logger } from "../../src/library/kube/index.ts";
+import {
+  createServerTime,
+  type Kind,
+  type Kube,
+  type LogFields,
+  type Logger,
+} from "../../src/library/kube/index.ts";
 import { Node } from "../../src/library/kube/kinds.ts";
 import { createRuntimeMetrics } from "../../src/library/runtime/index.ts";
 import { type Power, powerAnnotation } from "../../src/library/simkube/controllers/nodes.ts";
@@ -40,6 +46,8 @@ export interface Conditions {
   cephMs?: (prefix: string) => number;
   /** Milliseconds by which the operator's clock is ahead of all others. */
   aheadMs?: number;
+  /** The same for the time in the answer to a request. */
+  serverAheadMs?: (request: string) => number;
 }
 
 export interface RunningOperator {
@@ -67,6 +75,7 @@ export function runOperator(world: TestWorld, conditions: Conditions = {}): Runn
     after,
     sleep: sleepBy(after),
   };
+  const serverTime = createServerTime(clock);
   const api = createFakeKube({ store: world.sim.store, share: true, fieldManager: "jackdaw" });
   const connector = slowCeph(world, (prefix) => {
     activity.commands.push(prefix);
@@ -78,12 +87,14 @@ export function runOperator(world: TestWorld, conditions: Conditions = {}): Runn
     const halfMs = (conditions.apiMs?.(request) ?? 0) / 2;
     if (halfMs > 0) await world.clock.sleep(halfMs);
     conditions.before?.(request);
+    const answeredAt = world.clock.now() + (conditions.serverAheadMs?.(request) ?? 0);
     try {
       return await send();
     } finally {
       api.clearWrites();
       if (halfMs > 0) await world.clock.sleep(halfMs);
       if (isDead()) await never;
+      serverTime.note({ date: answeredAt - (answeredAt % 1000), tookMs: 2 * halfMs });
     }
   }
 
@@ -102,6 +113,7 @@ export function runOperator(world: TestWorld, conditions: Conditions = {}): Runn
       },
       connect: () => connector,
       clock,
+      serverTime,
       random: () => 0.5,
       randomBytes: world.dependencies.random,
       log: logTo(() => (isDead() ? noActivity() : activity)),

@@ -1,10 +1,14 @@
+import { mkdtempDisposable, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, test } from "@jest/globals";
+import { sendJson, startScriptedApi } from "../../../test/support/scripted-api.ts";
 import { KubeError, type KubeReader } from "../../library/kube/index.ts";
 import { createFakeKube } from "../../library/simkube/index.ts";
 import { CephCluster } from "../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { readSettings } from "../settings/settings.ts";
 import { chooseNamespace } from "./clusters.ts";
-import { variablesFor } from "./connect.ts";
+import { variablesFor, withKubernetes } from "./connect.ts";
 
 async function withClusters(namespaces: readonly string[]): Promise<KubeReader> {
   const kube = createFakeKube();
@@ -69,3 +73,32 @@ test.each([
     ).toBe(transport);
   },
 );
+
+test("a command takes its time of day from the API server", async () => {
+  const serverTime = Date.UTC(2020, 0, 1);
+  await using api = await startScriptedApi();
+  api.answer((_request, response) => {
+    response.setHeader("date", new Date(serverTime).toUTCString());
+    sendJson(response, { metadata: {}, items: [] });
+  });
+  await using folder = await mkdtempDisposable(join(tmpdir(), "connect-"));
+  const kubeconfig = join(folder.path, "kubeconfig");
+  const config = {
+    "current-context": "test",
+    contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+    clusters: [{ name: "test", cluster: { server: api.credentials.server } }],
+    users: [{ name: "test", user: {} }],
+  };
+  await writeFile(kubeconfig, JSON.stringify(config));
+
+  const now = await withKubernetes(
+    { kubeconfig, context: undefined },
+    { env: {} },
+    async ({ kube, clock }) => {
+      await kube.list(CephCluster);
+      return clock.now();
+    },
+  );
+
+  expect(new Date(now).toISOString()).toMatch(/^2020-01-01T00/);
+});

@@ -1,8 +1,10 @@
 import {
   type Clock,
   type ClusterCredentials,
+  correctedClock,
   createHttpKube,
   createPodSessions,
+  createServerTime,
   type HttpKube,
   type Kube,
   loadCredentials,
@@ -24,6 +26,7 @@ export interface Connection {
   readonly credentials: ClusterCredentials;
   /** Reaches Ceph through `exec` in a mon's Pod, so it works outside the cluster. */
   readonly connector: CephConnector;
+  /** From the first answer of the API server on, its time of day is that server's. */
   readonly clock: Clock;
 }
 
@@ -41,13 +44,15 @@ export async function withKubernetes<T>(
   }: { readonly env: Readonly<Record<string, string | undefined>>; readonly agent?: string },
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  const clock = systemClock;
-  const credentials = await loadCredentials({ kubeconfig, context, env, clock });
+  const serverTime = createServerTime(systemClock);
+  const clock = correctedClock(systemClock, () => serverTime.clocks()[0]);
+  const credentials = await loadCredentials({ kubeconfig, context, env, clock: systemClock });
   const kube = createHttpKube({
     credentials,
     clock,
     log: silentLogger,
     userAgent: `${agent}/${version}`,
+    onDate: serverTime.note,
   });
   const connector = createSessionConnector({ open: createPodSessions(credentials), kube, clock });
   try {

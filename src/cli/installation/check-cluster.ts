@@ -2,7 +2,7 @@ import cluster from "../../../manifests/cluster.yaml" with { type: "text" };
 import small from "../../../manifests/cluster-small.yaml" with { type: "text" };
 import common from "../../../manifests/common.yaml" with { type: "text" };
 import csi from "../../../manifests/csi.yaml" with { type: "text" };
-import { type Kube, systemClock, type TextReader } from "../../library/kube/index.ts";
+import { type Clock, type Kube, type TextReader } from "../../library/kube/index.ts";
 import type { CephConnector } from "../../operator/ceph/ceph.ts";
 import type { Operator } from "../../operator/hazards/hazard.ts";
 import { type Check, checkInstallation } from "./decide.ts";
@@ -13,7 +13,7 @@ import { observeInstallation } from "./observe.ts";
  * KubeError as `observeInstallation` does
  */
 export async function checkCluster(
-  kube: Kube,
+  { kube, clock }: { readonly kube: Kube; readonly clock: Clock },
   reader: TextReader,
   namespace: string,
   operator: Operator,
@@ -21,7 +21,7 @@ export async function checkCluster(
 ): Promise<Check[]> {
   return checkInstallation(
     await observeInstallation(
-      { kube, clock: systemClock, reader, connector, manifests: { cluster, small, common, csi } },
+      { kube, clock, reader, connector, manifests: { cluster, small, common, csi } },
       namespace,
       operator,
     ),

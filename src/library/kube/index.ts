@@ -59,6 +59,12 @@ export { specVersionOf } from "./objects/spec-version.ts";
 export { expandReferences } from "./objects/variable-references.ts";
 export * from "./public.ts";
 export {
+  correctedClock,
+  createServerTime,
+  type ServerTime,
+  type TimeRange,
+} from "./server-time.ts";
+export {
   type Named,
   type NamespacedObject,
 } from "./stored.ts";

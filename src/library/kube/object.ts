@@ -97,6 +97,8 @@ export interface Kind<T extends KubeObject = KubeObject> {
    * are dropped to save memory.
    */
   readonly keepsManagers?: true;
+  /** With `keepsManagers`: reads also keep the entries about the subresource `status`. */
+  readonly keepsStatusManagers?: true;
   /** Never set; only carries the type. */
   readonly objectType?: T;
 }

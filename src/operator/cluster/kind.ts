@@ -51,7 +51,8 @@ export const clusterKind: Readonly<KindDefinition<CephCluster, EventReason>> = {
   isDependent: false,
   daemonTypes: updatedTypes,
   reads: [
-    { kind: Node, where: "everywhere" },
+    // the managers of a node's status show whether its clock differs
+    { kind: { ...Node, keepsManagers: true, keepsStatusManagers: true }, where: "everywhere" },
     { kind: StorageClass, where: "everywhere" },
     { kind: Pod, where: "homes", isLabelled: true },
     { kind: Secret, where: "homes" },

@@ -13,6 +13,7 @@ import { orUndefined, unansweredAgainMs } from "../ceph/or-undefined.ts";
 import { isImported } from "../daemons/external-import.ts";
 import { isMonDeployment } from "../daemons/known-mons.ts";
 import { harmfulFields, sayHarmfulField } from "../daemons/trouble/harmful-fields.ts";
+import { explainClocks } from "../reconciler/clock/explain.ts";
 import { takeOverRefusal } from "../reconciler/cluster-access/take-over-refusal.ts";
 import { isNamespaceGoing } from "../reconciler/deletion/is-namespace-going.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
@@ -101,6 +102,7 @@ export async function workOnCluster(
       ...additions,
       ...sayUnmanaged(seen),
       ...sayHarmfulFields(seen),
+      ...explainClocks(deps.clockDifferences?.() ?? []),
     ],
     warnings,
     deletion: how?.state === "released" ? undefined : how,

@@ -7,6 +7,7 @@ import type { DaemonType } from "../daemons/daemon-type.ts";
 import type { HostAccess } from "../daemons/pod/host-access.ts";
 import type { WantedDaemon } from "../daemons/rollout/roll-out.ts";
 import type { RolloutWorld } from "../daemons/rollout/world.ts";
+import type { ClockDifference } from "./clock/cluster-clock.ts";
 
 /**
  * Lists the mons, mgrs and OSDs of a CephCluster, each with the Deployment that it should have, and
@@ -29,7 +30,10 @@ export interface OperatorDependencies {
   readonly live: KubeReader;
   readonly connector: CephConnector;
   readonly events: EventRecorder;
+  /** Its time of day is the cluster's; see `createClusterClock`. */
   readonly clock: Clock;
+  /** The clocks that differ from the API server's; none if missing. */
+  readonly clockDifferences?: () => readonly ClockDifference[];
   readonly log: Logger;
   /** During a pass: who keeps changing an object, if `kube` delays its correction now. */
   readonly opponentOver?: PassBrake["opponentOver"];

@@ -78,7 +78,7 @@ export async function runCheck(
       try {
         // the checks find the operator and all CephClusters themselves
         return await checkCluster(
-          kube,
+          { kube, clock },
           reader,
           namespaceOf("--namespace", flags.namespace ?? "rook-ceph"),
           flags.operator ?? "jackdaw",

@@ -4,8 +4,10 @@ import { hostname } from "node:os";
 import { Registry } from "prom-client";
 import {
   ConfigurationError,
+  correctedClock,
   createHttpKube,
   createPodSessions,
+  createServerTime,
   explainFailure,
   type HttpKube,
   type HttpKubeOptions,
@@ -81,12 +83,14 @@ export async function runOperator(
   registerProcessMetrics(registry);
 
   const credentials = await loadCredentials({ ...given, env, clock, prefersServiceAccount: true });
+  const serverTime = createServerTime(clock);
   const client = {
     credentials,
     clock,
     log,
     userAgent: `jackdaw/${version}`,
     onRequest: (info: RequestInfo) => metrics.kubeRequest(info),
+    onDate: serverTime.note,
   };
   const http = createHttpKube(client);
   config = createOperatorConfig({ read, env, kube: http, clock, log });
@@ -117,10 +121,13 @@ export async function runOperator(
     createFenceGauge(registry),
     createMirroringGauge(registry),
   ];
+  // RGW refuses a request whose signature has a wrong time
+  const signingClock = correctedClock(clock, () => serverTime.clocks()[0]);
   const parts: Omit<OperatorParts, "deviceIntervalMs" | "kube"> = {
     electionKube,
-    connect: connectorOf(usesLibrados, client),
+    connect: connectorOf(usesLibrados, { ...client, clock: signingClock }),
     clock,
+    serverTime,
     random: Math.random,
     randomBytes: (bytes) => randomBytes(bytes),
     log,

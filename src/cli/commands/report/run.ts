@@ -72,7 +72,7 @@ async function reportOn(
           namespace,
           pause: (ms) => connection.clock.sleep(ms),
         },
-        (operator) => checkCluster(kube, reader, namespace, operator, connection.connector),
+        (operator) => checkCluster(connection, reader, namespace, operator, connection.connector),
       ),
       ownSecrets,
       reachCeph: () => reachCeph(connection, namespace),

@@ -3,6 +3,7 @@ import {
   isKubeError,
   keyOf,
   missingRight,
+  monotonicMs,
   Node,
   Pod,
   type Stored,
@@ -90,12 +91,12 @@ export async function shutDown(
     evictions: new Map(),
   };
   const timeIsUp = `the time is up after ${options.timeoutMs / 1000} s`;
-  const deadline = clock.now() + options.timeoutMs;
+  const deadline = monotonicMs(clock) + options.timeoutMs;
   const look = await observeInTime(run);
   if (look === undefined) return giveUp(run, `${timeIsUp}, and nothing was changed`);
   const { seen: first, webhooks } = look;
   // the time of the question does not count
-  const leftMs = deadline - clock.now();
+  const leftMs = deadline - monotonicMs(clock);
   if (first.clusters.length === 0)
     throw new SettingsError("there is no CephCluster in this Kubernetes");
   const plan = decideShutdown(first, memoryOf(run));
@@ -106,7 +107,7 @@ export async function shutDown(
   if (options.isDryRun) return exits.done;
   if (!(await tools.confirm())) return exits.declined;
 
-  const begunAt = clock.now();
+  const begunAt = monotonicMs(clock);
   let { clusters } = first;
   let end = { others: [] as string[], staying: [] as string[] };
   const isOver = await repeat(tools, leftMs, async () => {
@@ -283,6 +284,6 @@ async function unconfirmed(tools: Tools, until: number): Promise<Home[]> {
     },
     isDone: (homes) => homes.length === 0,
     pauseMs: 1000,
-    timeoutMs: until - clock.now(),
+    timeoutMs: until - monotonicMs(clock),
   });
 }

@@ -3,6 +3,7 @@ import {
   deleteStored,
   isKubeError,
   keyOf,
+  monotonicMs,
   Node,
   type Stored,
 } from "../../../library/kube/index.ts";
@@ -83,8 +84,8 @@ function whileServerStarts(
       return await round();
     } catch (error) {
       if (!isKubeError(error, "unauthorized", "forbidden", "notFound")) throw error;
-      refusedSince = before ?? clock.now();
-      if (clock.now() - refusedSince >= serverStartMs) throw error;
+      refusedSince = before ?? monotonicMs(clock);
+      if (monotonicMs(clock) - refusedSince >= serverStartMs) throw error;
       return [error.message];
     }
   };

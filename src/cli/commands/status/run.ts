@@ -2,6 +2,7 @@ import {
   type Clock,
   createTextReader,
   isKubeError,
+  monotonicMs,
   silentLogger,
 } from "../../../library/kube/index.ts";
 import { version } from "../../../operator/version.ts";
@@ -124,8 +125,10 @@ export async function follow(following: Following): Promise<Status> {
   let calmSince: number | undefined;
   const isOver = (seen: Status | Error): boolean => {
     const isCalm = !(seen instanceof Error) && sayAwaited(seen, awaitsRebalance) === undefined;
-    calmSince = isCalm ? (calmSince ?? clock.now()) : undefined;
-    return calmSince !== undefined && (!awaitsRebalance || clock.now() - calmSince >= reportMs);
+    calmSince = isCalm ? (calmSince ?? monotonicMs(clock)) : undefined;
+    return (
+      calmSince !== undefined && (!awaitsRebalance || monotonicMs(clock) - calmSince >= reportMs)
+    );
   };
   const result = await poll(clock, {
     look: async () => {

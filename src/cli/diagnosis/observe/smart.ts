@@ -1,6 +1,6 @@
 // The stored SMART verdicts of the OSDs' disks.
 
-import type { Deployment, Stored } from "../../../library/kube/index.ts";
+import { type Deployment, monotonicMs, type Stored } from "../../../library/kube/index.ts";
 import {
   type CephDevice,
   osdIdsOf,
@@ -35,14 +35,14 @@ export async function observeSmart(
   const wanted = (answer.devices ?? []).filter((device) => osdIdsOf(device).length > 0);
 
   const { clock, smartReadings: readings = new Map<string, SmartReading>() } = look;
-  const start = clock.now();
+  const start = monotonicMs(clock);
   for (const [devid, { at }] of readings) if (start - at > keptMs) readings.delete(devid);
   const open = () => wanted.filter(({ devid }) => !readings.has(devid));
   // the mgr keeps the samples in a pool, and would wait for an inactive PG
   const mayAsk = open().length > 0 && areAllActive(pgmap.pgs_by_state);
   const ceph = mayAsk ? await read(look, reachCeph(look, look.namespace, mons)) : undefined;
   for (const { devid } of open()) {
-    if (ceph === undefined || clock.now() - start > patienceMs) break;
+    if (ceph === undefined || monotonicMs(clock) - start > patienceMs) break;
     const asking = smartVerdict(ceph, devid).then((verdict) => ({ verdict, at: start }));
     const reading = await orUndefined(asking);
     if (reading === undefined) break;

@@ -538,3 +538,26 @@ describe("watching", () => {
     expect(clock.untilNextTimer()).toBeUndefined();
   });
 });
+
+test("tells the server's time in answers and watches, but not that of a server error", async () => {
+  const dates: number[] = [];
+  const kube = kubeOf({ onDate: ({ date }) => dates.push(date) });
+  const answerAt = (date: string, status: number) =>
+    api.once((_request, response) => {
+      response.setHeader("date", date);
+      if (status === 200) response.end();
+      else sendStatus(response, status, { message: "no" });
+    });
+  const watch = () => collect(kube.watch(Pod, { resourceVersion: "1" }), []);
+
+  answerAt("Thu, 01 Jan 2026 00:00:01 GMT", 409);
+  await failure(kube.delete(Pod, web));
+  answerAt("Thu, 01 Jan 2026 00:00:02 GMT", 200);
+  await watch();
+  answerAt("Thu, 01 Jan 2026 00:00:03 GMT", 502);
+  await failure(watch());
+  answerAt("soon", 200);
+  await watch();
+
+  expect(dates).toEqual([Date.UTC(2026, 0, 1, 0, 0, 1), Date.UTC(2026, 0, 1, 0, 0, 2)]);
+});

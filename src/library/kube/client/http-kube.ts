@@ -1,15 +1,20 @@
-import type { Clock } from "../clock.ts";
+import { type Clock, monotonicMs } from "../clock.ts";
 import type { ClusterCredentials } from "../credentials/cluster-credentials.ts";
 import type { Kube, ListSelection, WriteOptions } from "../kube.ts";
 import type { Logger } from "../logger.ts";
 import type { Kind, KubeObject, ObjectKey, Stored } from "../object.ts";
 import { cleanObject } from "../objects/clean-object.ts";
 import { isObjectAbsent } from "../objects/is-object-absent.ts";
+import type { DatedAnswer } from "../server-time.ts";
 import type { DeleteTeller } from "./delete-outcome.ts";
 import { httpDelete } from "./http-delete.ts";
 import { listPages, listSelected } from "./http-list.ts";
 import { createHttpSender } from "./http-sender.ts";
-import { createHttpTransport, type TransportRequest } from "./http-transport.ts";
+import {
+  createHttpTransport,
+  type HttpTransport,
+  type TransportRequest,
+} from "./http-transport.ts";
 import { httpWatch } from "./http-watch.ts";
 import type { RequestInfo } from "./request-path.ts";
 import { canExist, collectionPath, nameRequest, objectPath } from "./request-path.ts";
@@ -26,6 +31,8 @@ export interface HttpKubeOptions {
   random?: () => number;
   /** Called for every request, including retries. */
   onRequest?: (info: RequestInfo) => void;
+  /** Called with the server's time when an answer begins, also that of a watch. */
+  onDate?: (answer: DatedAnswer) => void;
 }
 
 export interface HttpKube extends Kube, DeleteTeller {
@@ -61,7 +68,10 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
     random = Math.random,
     onRequest,
   } = options;
-  const transport = createHttpTransport({ credentials, userAgent, log, patienceMs });
+  const transport = withDates(
+    createHttpTransport({ credentials, userAgent, log, patienceMs }),
+    options,
+  );
   const { send, sendOnce } = createHttpSender({
     transport,
     credentials,
@@ -149,6 +159,25 @@ export function createHttpKube(options: HttpKubeOptions): HttpKube {
       (await httpDelete(send, kind, key, options)).type !== "absent",
     deleteAndTell: (kind, key, options) => httpDelete(send, kind, key, options),
     close: () => transport.close(),
+  };
+}
+
+/** A transport that tells `onDate` the time in each answer. */
+function withDates(transport: HttpTransport, { clock, onDate }: HttpKubeOptions): HttpTransport {
+  if (onDate === undefined) return transport;
+  const send = async (use: "call" | "watch", request: TransportRequest) => {
+    const sentAt = monotonicMs(clock);
+    const answer = await transport[use](request);
+    const date = Date.parse(String(answer.headers["date"]));
+    // a server error may come from a load balancer, which has its own clock
+    if (answer.status < 500 && !Number.isNaN(date))
+      onDate({ date, tookMs: monotonicMs(clock) - sentAt });
+    return answer;
+  };
+  return {
+    ...transport,
+    call: (request) => send("call", request),
+    watch: (request) => send("watch", request),
   };
 }
 

@@ -13,10 +13,11 @@ export function cleanObject<T extends KubeObject>(kind: Kind<T>, object: T): T {
   object.kind ??= kind.kind;
   object.apiVersion ??= kind.apiVersion;
   object.metadata ??= {};
-  // the field managers of a status are never used
   const managers =
     kind.keepsManagers &&
-    object.metadata.managedFields?.filter(({ subresource }) => subresource !== "status");
+    object.metadata.managedFields?.filter(
+      ({ subresource }) => subresource !== "status" || kind.keepsStatusManagers === true,
+    );
   if (managers === undefined) delete object.metadata.managedFields;
   else object.metadata.managedFields = managers;
   const annotations = object.metadata.annotations;

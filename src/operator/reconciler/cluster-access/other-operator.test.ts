@@ -124,7 +124,8 @@ describe("an operator of another namespace", () => {
     const { world, second, takeLease } = await twoOperators();
     const { kube, clock } = world;
     const key = { namespace: "other", name: names.operator };
-    const acquire = () => createLeaseClaim({ kube, clock, key, timing }).tryAcquire();
+    const acquire = () =>
+      createLeaseClaim({ kube, clock, key, timing, slowestAnswerMs: 5000 }).tryAcquire();
     await takeLease("rook-ceph");
     await acquire();
 

@@ -15,11 +15,6 @@ const hour = 60 * minute;
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const image = "quay.io/ceph/ceph:v20.2.5";
 
-async function monsOf({ kube }: TestWorld) {
-  const mons = await kube.list(Deployment, { labels: { app: "rook-ceph-mon" } });
-  return mons.map(({ metadata }) => metadata.labels?.["mon"] ?? "").sort();
-}
-
 const messageOf = async (world: TestWorld) => (await world.cluster()).status?.message;
 
 /** A kubelet whose clock is `aheadMs` ahead of the API server's reports its node's status. */
@@ -33,27 +28,32 @@ async function sendHeartbeat({ kube, clock }: TestWorld, name: string, aheadMs: 
   );
 }
 
-/** Starts an operator, and upgrades Ceph. An undisturbed upgrade takes three minutes. */
+/** Each restarted mon is away for long enough to be replaced, if its timeout seems to be over. */
+const createSlowWorld = () =>
+  createSettledWorld({ devices: threeNodes, nodes: 4, timing: { startMs: 15_000 } });
+
+/** Starts an operator, and gives it eight minutes to upgrade Ceph. */
 async function upgradeWith(world: TestWorld, conditions: Conditions) {
   const operator = runOperator(world, { cephMs: () => 100, ...conditions });
   await operator.during(60);
   await world.kube.mergePatch(CephCluster, key, { spec: { cephVersion: { image } } });
-  await operator.during(300);
+  const { lines } = await operator.during(480);
   operator.kill();
   const deployments = await world.kube.list(Deployment);
   const images = deployments.map(({ spec }) => spec?.template.spec?.containers[0]?.image);
   const { phase, message } = (await world.cluster()).status ?? {};
-  return { mons: await monsOf(world), images: [...new Set(images)], phase, message };
+  const failovers = lines.filter((line) => line.endsWith("MonFailover"));
+  return { failovers, images: [...new Set(images)], phase, message };
 }
 
 const upgraded = (said: string) => ({
-  mons: ["a", "b", "c"],
+  failovers: [],
   images: [image],
   phase: "Ready",
   message: expect.stringContaining(said),
 });
 
-describe("an upgrade ends with the same mons, and the status names the clock", () => {
+describe("an upgrade ends without a failover of a mon, and the status names the clock", () => {
   test.each([
     ["11 minutes ahead of", 11 * minute],
     ["5 hours ahead of", 5 * hour],
@@ -61,7 +61,7 @@ describe("an upgrade ends with the same mons, and the status names the clock", (
   ])(
     "if the operator's clock is %s the others",
     async (amount, aheadMs) => {
-      const world = await createSettledWorld({ devices: threeNodes });
+      const world = await createSlowWorld();
 
       expect(await upgradeWith(world, { aheadMs })).toEqual(
         upgraded(`the clock of the operator is ${amount} the API server's, so let all machines`),
@@ -76,7 +76,7 @@ describe("an upgrade ends with the same mons, and the status names the clock", (
   ])(
     "if the only API server's clock is ahead, and the operator %s",
     async (_, aheadMs) => {
-      const world = await createSettledWorld({ devices: threeNodes });
+      const world = await createSlowWorld();
       for (const node of Object.keys(threeNodes)) await sendHeartbeat(world, node, -11 * minute);
 
       expect(await upgradeWith(world, { aheadMs, serverAheadMs: () => 11 * minute })).toEqual(
@@ -87,7 +87,7 @@ describe("an upgrade ends with the same mons, and the status names the clock", (
   );
 
   test("if the operator shares a clock that is ahead with one of two API servers", async () => {
-    const world = await createSettledWorld({ devices: threeNodes });
+    const world = await createSlowWorld();
     let requests = 0;
     const serverAheadMs = () => (requests++ % 10 === 0 ? 0 : 11 * minute);
 
@@ -97,7 +97,7 @@ describe("an upgrade ends with the same mons, and the status names the clock", (
   }, 60_000);
 
   test("if the heartbeats of one node are behind", async () => {
-    const world = await createSettledWorld({ devices: threeNodes });
+    const world = await createSlowWorld();
     for (const node of ["node1", "node2"]) await sendHeartbeat(world, node, 0);
     await sendHeartbeat(world, "node3", -3 * hour);
 
@@ -106,6 +106,16 @@ describe("an upgrade ends with the same mons, and the status names the clock", (
     );
   }, 60_000);
 });
+
+test("if the only API server's clock is behind, an upgrade waits, and says why", async () => {
+  const world = await createSlowWorld();
+  for (const node of Object.keys(threeNodes)) await sendHeartbeat(world, node, hour);
+
+  expect(await upgradeWith(world, { aheadMs: -hour, serverAheadMs: () => -hour })).toMatchObject({
+    failovers: [],
+    message: expect.stringMatching(/^Updating OSDs.*node node3 are 60 minutes ahead of the API/),
+  });
+}, 60_000);
 
 test.each([hour, -hour])(
   "a mon of a dead node counts as lost exactly after its timeout, if the clock jumps by %i ms",

@@ -48,7 +48,7 @@ import { storeSearchJob } from "../../src/operator/cluster/osd/devices/store-sea
 import { keyJob } from "../../src/operator/cluster/osd/keys/key-job.ts";
 import { wipeJob } from "../../src/operator/cluster/osd/removal/wipe-job.ts";
 import type { PlacedOsd } from "../../src/operator/cluster/storage/placed-osd.ts";
-import { versionJob } from "../../src/operator/cluster/version/build.ts";
+import { storedReleaseJob, versionJob } from "../../src/operator/cluster/version/build.ts";
 import { cephConnection, clientProfile } from "../../src/operator/csi/configure/build.ts";
 import { endpointSlice } from "../../src/operator/daemons/endpoint-slice.ts";
 import { daemonKeySecret } from "../../src/operator/daemons/keys/daemon-key-secret.ts";
@@ -233,6 +233,15 @@ export const builtObjects: BuiltObjects = {
     fsid: "eeeeeeee-2222-4333-8444-555555555555",
     hostname: "node1",
     image: image.image,
+  }),
+  "mon-release-job": built(storedReleaseJob, plain, plain.fsid, {
+    type: "node",
+    hostname: "node1",
+    mons: ["a", "b", "c"],
+  }),
+  "mon-release-job-for-claim": built(storedReleaseJob, rich, rich.fsid, {
+    type: "claim",
+    mon: "a",
   }),
   "osd-deployment-on-volume": built(
     osdDeployment,

@@ -15,6 +15,7 @@ export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
       "prepare_claim",
       "prepare_osds",
       "rotate_passphrase",
+      "stored_releases",
       "wipe_osd",
     ] as const
   ).map((main) => [`${main}.py`, pythonProgram(main)]),

@@ -320,7 +320,8 @@ function actionsOn(
     tryPassphrase: ({ passphrase }) => ({ fits: passphrase === node.passphrase }),
     stores: () => {
       const stores = [...node.stores, ...(node.damaged ?? [])];
-      return { folders: stores.map(({ name }) => name), stores, freeShare: node.freeShare ?? 0.5 };
+      const folders = stores.map(({ name }) => name);
+      return { folders, stores, freeShare: node.freeShare ?? 0.5, imageVersion: "20.2.4" };
     },
     osds: ({ opensOsdsOf, passphrases, claimPassphrases }) => ({
       encrypted: node.isLocked === true ? { fsid: content.fsid, ...tried(claimPassphrases) } : null,

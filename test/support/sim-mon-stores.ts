@@ -28,7 +28,7 @@ const ofOsd = { mgr: "allow profile osd", mon: "allow profile osd", osd: "allow 
 /** What the program reads in a store of this cluster. */
 export function factsOf(
   state: SimState,
-): Required<Omit<MonStore, "name" | "state" | "preparedBy" | "damage" | "hasCrashed">> {
+): Required<Omit<MonStore, "name" | "state" | "release" | "preparedBy" | "damage" | "hasCrashed">> {
   const users = [...state.entities].map(([entity, { key, caps }]) => ({ entity, key, caps }));
   const filesystems = [...state.fsMap.filesystems.values()].map(
     ({ name, id, metadataPool, dataPools: [firstDataPool = 0], maxMds: ranks }) => ({

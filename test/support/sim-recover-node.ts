@@ -12,6 +12,7 @@ import { daemonPods } from "../../src/simceph/pods/daemon-pods.ts";
 import { daemonsIn } from "../../src/simceph/pods/daemon-view.ts";
 import { versionOfImage } from "../../src/simceph/pods/image-version.ts";
 import type { OsdContent, SimDisk } from "../../src/simceph/pods/sim-disks.ts";
+import { releaseOfStores } from "../../src/simceph/pods/stored-releases.ts";
 import { hasQuorum, observe } from "../../src/simceph/state/observe.ts";
 import { type SimState, stamp } from "../../src/simceph/state/sim-state.ts";
 import { factsOf, keysOf, rebuilt, withOnlyMon } from "./sim-mon-stores.ts";
@@ -202,6 +203,7 @@ export function simulateRecoverNode(world: TestWorld): (pod: string) => NodeActi
       return {
         ...factsOf(cluster),
         name: mon,
+        release: releaseOfStores(cluster),
         state: sight.runs("mon", mon, fsid) ? running : "stopped",
         preparedBy: preparedBy.get(mon) ?? "",
       } as const;
@@ -211,6 +213,7 @@ export function simulateRecoverNode(world: TestWorld): (pod: string) => NodeActi
         folders: [...sight.folders.keys()],
         stores: [...sight.folders].map(([mon, { fsid }]) => storeOf(mon, fsid)),
         freeShare: 0.5,
+        imageVersion: sight.version,
       }),
       osds: (request) => osdsIn(sight, request),
       tryPassphrase: ({ passphrase }) => ({

@@ -16,3 +16,5 @@ export { mgrType, monType } from "./pods/daemon-types.ts";
 export { placementOf } from "./pods/placement.ts";
 export { claimLabels, passphraseName } from "./storage/osd-claims.ts";
 export { osdOfDeployment } from "./storage/placed-osd.ts";
+export { newestStoredRelease, storedReleaseRefusal } from "./version/decide-stored.ts";
+export { explainStoredRefusal } from "./version/explain-stored.ts";

@@ -37,6 +37,7 @@ import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkKeyStore, checkPassphrases, ensureOsds } from "./osd/step.ts";
 import { ensureFailureReports, ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
 import { detectVersion } from "./version/step.ts";
+import { checkStoredRelease } from "./version/stored-release.ts";
 
 /** The findings of a pass. */
 export interface ClusterFindings {
@@ -80,11 +81,13 @@ export async function reconcileCluster(
 
   // Configure monitoring, and detect the version of Ceph
   await run("monitoring", ensureMonitoring);
-  const { found: versions } = await run("version", detectVersion);
-  const rotation = versions?.rotation;
+  const { found: detected } = await run("version", detectVersion);
 
-  // Create the cluster's identity and keys
-  const stored = await run("identity", ensureIdentity, { versions });
+  // Create the cluster's identity and keys. Without daemons, the mons' stores must allow the image
+  const stored = await run("identity", ensureIdentity, { versions: detected });
+  const unchecked = { identity: stored.found, versions: detected };
+  const { found: versions } = await run("stored release", checkStoredRelease, unchecked);
+  const rotation = versions?.rotation;
   const rotated = await run("identity keys", rotateIdentity, { identity: stored.found, rotation });
   const identity = rotated.found ?? stored.found;
   const keyrings = await run("keyrings", ensureKeyrings, { identity, versions });

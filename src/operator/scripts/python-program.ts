@@ -32,6 +32,7 @@ import runTool from "./run_tool.py";
 import sanitize from "./sanitize.py";
 import sendHttp from "./send_http.py";
 import starter from "./starter.py";
+import storedReleases from "./stored_releases.py";
 import twoStepRule from "./two_step_rule.py";
 import wipeOsd from "./wipe_osd.py";
 
@@ -68,6 +69,7 @@ const modules = {
   run_tool: runTool,
   sanitize,
   send_http: sendHttp,
+  stored_releases: storedReleases,
   two_step_rule: twoStepRule,
   wipe_osd: wipeOsd,
 } as const;

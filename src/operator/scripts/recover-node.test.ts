@@ -72,10 +72,15 @@ withPython("the program of jackdaw recover", () => {
     });
   });
 
+  test("reads the release of a store", () => {
+    const write = 'with open(store_of("a") + "/min_mon_release", "w") as f: print("reef", file=f)';
+    expect(answer('find_stores({})["stores"][0]["release"]', write)).toBe("reef");
+  });
+
   test("knows which recovery has prepared a store", () => {
     expect(answer('find_stores({})["stores"]', "prepare(new)")).toEqual([
-      { name: "a", state: "stopped", preparedBy: "", osds: [] },
-      { name: "d", state: "stopped", preparedBy: "uid", osds: [] },
+      { name: "a", state: "stopped", release: "", preparedBy: "", osds: [] },
+      { name: "d", state: "stopped", release: "", preparedBy: "uid", osds: [] },
     ]);
   });
 
@@ -250,7 +255,7 @@ write(DATA + "/claim/data/store.db/LOCK", "on the claim")
     test("sees only that", () => {
       expect(answer('[find_stores({})["folders"], find_stores({})["stores"]]', ofMon)).toEqual([
         ["c"],
-        [{ name: "c", state: "stopped", preparedBy: "", osds: [] }],
+        [{ name: "c", state: "stopped", release: "", preparedBy: "", osds: [] }],
       ]);
     });
 

@@ -47,6 +47,7 @@ from .mon_stores import (
 )
 from .multipath import is_covered
 from .program import CLAIM_MARK, GivesUp, Json
+from .stored_releases import release_of
 
 DATA = "/data-dir"
 MON_CLAIM = "/mon-claim"
@@ -140,7 +141,7 @@ def look_at_store(name: str) -> Json:
             failures.append(why)
             return None
 
-    known: Json = {"name": name, "state": state_of(name)}
+    known: Json = {"name": name, "state": state_of(name), "release": release_of(store_of(name))}
     try:
         require_room(store_of(name), DATA, 1)
     except OSError as why:
@@ -271,7 +272,7 @@ def find_stores(_request: Json) -> Json:
     names = mon_names()
     stores = [look_at_store(name) for name in names if os.path.isdir(f"{store_of(name)}/store.db")]
     disk = shutil.disk_usage(DATA)
-    return {"folders": names, "stores": stores, "freeShare": disk.free / disk.total}
+    return {"folders": names, "stores": stores, "freeShare": disk.free / disk.total, "imageVersion": run("ceph-mon", "--version").stdout}
 
 
 def try_on_claims(request: Json) -> Json:

@@ -15,6 +15,7 @@ import { osdPlan } from "./osd-pod.ts";
 import { prepareDisks } from "./prepare-disks.ts";
 import type { SimDisks } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
+import { storedReleases } from "./stored-releases.ts";
 import { wipeOsd } from "./wipe-osd.ts";
 
 /** The letters of the mons whose store on this node is corrupt: `b d`. */
@@ -102,6 +103,8 @@ export function cephPods({
         return { type: "end", afterMs: jobMs, ...osdJobEnd(pod, node, view, maker) };
       case "rook-ceph-mon-search":
         return ended(jobMs, findStores(pod, node, folders));
+      case "rook-ceph-mon-release":
+        return ended(jobMs, storedReleases(pod, node, { folders, view, clusterOf }));
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
         const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, {

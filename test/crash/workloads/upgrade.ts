@@ -34,6 +34,25 @@ function want(world: CrashWorld, image: string): void {
     }));
 }
 
+/** All Deployments are gone, and the operator can create none, because the image is too old. */
+function loseDeployments(world: CrashWorld): void {
+  want(world, "quay.io/ceph/ceph:v17.2.8");
+  for (const deployment of world.user.list(Deployment, clusterKey.namespace))
+    world.user.remove(Deployment, deployment);
+}
+
+/** A user installs the chart, whose default is this image. */
+function wantByDefault(world: CrashWorld, image: string): void {
+  const cluster = world.user.get(CephCluster, clusterKey);
+  const annotations = { "ceph.rook.io/default-image": image };
+  if (cluster !== undefined)
+    world.user.change(CephCluster, cluster, (c) => ({
+      ...c,
+      metadata: { ...c.metadata, annotations },
+      spec: { ...c.spec, cephVersion: { image } },
+    }));
+}
+
 /** Something happens, once, at the moment at which a daemon's Deployment gets another template. */
 function whenChanged(world: CrashWorld, name: string, happen: () => void): void {
   const stop = world.sim.store.subscribe(({ kind }, { type, object, before }) => {
@@ -168,6 +187,24 @@ export const upgradeWorkloads: readonly Workload[] = [
     act: (world) => want(world, reef),
     ends: "DowngradeRefused",
     wants: (world) => allRun(world, tentacle, "tentacle"),
+  },
+  {
+    name: "newer-default-image-without-deployments",
+    from: reefCluster(),
+    before: loseDeployments,
+    act: (world) => wantByDefault(world, tentacle),
+    ends: "UpgradeRefused",
+    wants: (world) =>
+      world.user.list(Deployment, clusterKey.namespace).length === 0
+        ? undefined
+        : "a daemon has started",
+  },
+  {
+    name: "fitting-default-image-without-deployments",
+    from: reefCluster(),
+    before: loseDeployments,
+    act: (world) => wantByDefault(world, reef),
+    wants: (world) => allRun(world, reef, "reef"),
   },
   change(
     "osd-template-in-batches",

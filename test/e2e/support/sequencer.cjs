@@ -68,6 +68,7 @@ const alone = [
   "s3-clients-alone",
   "security-alone",
   "slow-daemons-alone",
+  "stored-release-alone",
   "under-argo-cd-alone",
   "under-flux-alone",
   "volumes-alone",

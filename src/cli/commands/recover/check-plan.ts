@@ -20,6 +20,7 @@ import { explainOsdObstacles } from "./explain-start.ts";
 import { withSeveralRanks } from "./filesystems.ts";
 import { foresee } from "./foresee.ts";
 import { clusterOf } from "./from-backup.ts";
+import { findImageObstacles } from "./image-obstacles.ts";
 import { declaredFilesystems, hiddenQuorum, survey, unstoppable } from "./observe.ts";
 import { operatorRefusal } from "./operator.ts";
 import { formerCluster, osdObstacles } from "./osd-obstacles.ts";
@@ -63,6 +64,7 @@ export async function planFor(run: Run, found: Survey): Promise<Plan> {
     ...(await againstFlags(run, found)),
     ...("refusals" in plan ? plan.refusals.map(explainRefusal) : []),
     ...(await againstNewMon(run, plan, found)),
+    ...("refusals" in plan ? [] : await findImageObstacles(run, plan, found)),
   ];
   if ("refusals" in plan || obstacles.length > 0) throw refusalFor(obstacles);
   return plan;

@@ -1,3 +1,4 @@
+import type { CephVersion } from "../../../operator/ceph/ceph-version.ts";
 import { daemonIndex, daemonLetters } from "../../../operator/ceph/daemon-letters.ts";
 import type { KnownMon } from "../../../operator/daemons/known-mons.ts";
 import {
@@ -32,6 +33,8 @@ export interface Survey {
   readonly passphrases: Readonly<Record<string, string>>;
   /** The places whose dataDirHostPath is so full that a mon does not start with Ceph's defaults. */
   readonly full: readonly string[];
+  /** The version of Ceph in `cephVersion.image`; undefined if no place has told it. */
+  readonly imageVersion?: CephVersion | undefined;
   /** The ids of the OSDs that have a Deployment. */
   readonly deployed: readonly number[];
   /**

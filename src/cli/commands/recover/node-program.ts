@@ -38,6 +38,8 @@ export interface PastFilesystem {
 interface MonFolder {
   readonly name: string;
   readonly state: "stopped" | "running" | "inQuorum";
+  /** Its release of Ceph, such as `reef`; empty or absent if unknown. */
+  readonly release?: string;
   /**
    * If no mon starts on the store, it has no users or file systems, and of config-key only the
    * passphrases that can still be read.
@@ -148,6 +150,8 @@ export interface NodeActions {
     folders: string[];
     stores: (MonStore | DamagedStore)[];
     freeShare: number;
+    /** The output of `ceph-mon --version`. */
+    imageVersion: string;
   };
   /**
    * Opening a stopped OSD writes to it, as its start does; so only those of the cluster

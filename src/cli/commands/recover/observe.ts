@@ -18,6 +18,7 @@ import {
   dataPoolsOf,
   metadataPoolOf,
 } from "../../../operator/api/ceph-filesystem/ceph-filesystem.ts";
+import { parseCephVersion } from "../../../operator/ceph/ceph-version.ts";
 import { daemonIndex } from "../../../operator/ceph/daemon-letters.ts";
 import {
   apps,
@@ -305,6 +306,7 @@ export async function survey(
     ),
     passphrases,
     full,
+    imageVersion: parseCephVersion(folders[0]?.imageVersion ?? ""),
     deployed: deployments.flatMap((each) => osdOfDeployment(each)?.id ?? []),
     addresses: context.spec.network.hostNetwork
       ? undefined

@@ -65,9 +65,8 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   const cleanups = endedByOwnContainer(jobs.filter(isCleanup), jobPods);
   const others = jobs.filter((job) => opensDisks(job) && isOurs(job));
   // a Pod that detected an image's version, or searched for mon stores, left no data
-  const pods = allPods.filter(
-    (pod) => appOf(pod) !== apps.version && appOf(pod) !== apps.storeSearch,
-  );
+  const readers: readonly string[] = [apps.version, apps.storeSearch, apps.storedRelease];
+  const pods = allPods.filter((pod) => !readers.includes(appOf(pod) ?? ""));
   const storage = storageNodes(spec.storage, nodes, placementOf(context, "osd")).nodes;
   const bound = [...own, ...others, ...cleanups.filter(isOurs)].flatMap(
     (object) => boundTo(object) ?? [],

@@ -41,7 +41,7 @@ export const clusterReasons = {
   },
   DetectingVersion: {
     meaning:
-      "a Job is detecting which Ceph version the image contains. Before an update, a Job also runs the image on each node that has daemons",
+      "a Job is detecting which Ceph version the image contains. Before an update, a Job also runs the image on each node that has daemons. If the cluster has no Deployments, Jobs also read its version from the mons' stores",
     helps:
       "if the message says that the Job's Pod has a problem, such as a failed image pull or failed scheduling, fix that problem",
   },
@@ -56,13 +56,13 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the Ceph version in the image is older than the version that some daemons run. The operator changes nothing, and each daemon keeps its version",
+      "the Ceph version in the image is older than the version that some daemons run, or that the mons' stores have. The operator changes nothing, and each daemon keeps its version",
     helps:
       "set the newer image again, even if it was Helm or Flux that rolled the image back during an update. To try a downgrade within one major version anyway, set `allowUnsupported: true`",
   },
   UpgradeRefused: {
     meaning:
-      "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail. (5) The new major version comes only from the Helm chart's default image",
+      "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail. (5) The new major version comes only from the Helm chart's default image. (6) The image is the chart's default, the cluster has no Deployments, and no mon store shows its version",
     helps:
       "fix the problem that the message describes. If the update would skip too many versions, update in two steps. If the version comes from the chart's default image, set the chart's value `cephImage.tag`",
   },

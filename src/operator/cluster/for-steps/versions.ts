@@ -15,6 +15,8 @@ export interface FoundVersion extends CephImage {
   readonly hasCrash: boolean | undefined;
   /** Whether it contains `ceph-exporter`; undefined if only the version is known. */
   readonly hasExporter: boolean | undefined;
+  /** The UID of the Pod that has found the version; undefined if daemons have told it. */
+  readonly detectedBy?: string | undefined;
 }
 
 /** The Ceph version that each daemon should run. */

@@ -14,6 +14,7 @@ import { rejectionTrouble } from "../../daemons/trouble/rejection-trouble.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import { withRejections } from "../../reconciler/pass/with-rejections.ts";
 import type { Act } from "../for-steps/act.ts";
+import { fsidOfNewCluster } from "../for-steps/founding.ts";
 import { apps, names } from "../for-steps/names.ts";
 import type { StepResult } from "../for-steps/outcome.ts";
 import { blocked, done, notYet, waiting } from "../for-steps/outcome.ts";
@@ -65,7 +66,7 @@ export async function ensureIdentity(
     makeCephxKey({ type, random: act.random, nowSeconds: Math.floor(world.now / 1000) });
   const record = firstRecord(versions.rotation);
   const made: ClusterIdentity = {
-    fsid: randomUuid(act.random),
+    fsid: fsidOfNewCluster(randomUuid(act.random), versions.image),
     monKey: key(),
     adminUser: "client.admin",
     adminKey: key(),

@@ -89,7 +89,7 @@ export interface VersionQuestion {
  * Maximum number of releases between two versions of an update: Ceph daemons are compatible with
  * the two previous releases.
  */
-const stride = 2;
+export const stride = 2;
 
 /**
  * Why the operator must not update the daemons to the wanted version; undefined if it may. Ceph

@@ -93,7 +93,8 @@ export function sayGoingOn(sentence: string, daemons: readonly CephImage[]): str
   return `${sentence}; meanwhile the daemons keep their versions: ${counts.join(", ")}`;
 }
 
-const sayHolds = ({ image, label }: CephImage): string =>
+/** Says which version an image contains. */
+export const sayHolds = ({ image, label }: Pick<CephImage, "image" | "label">): string =>
   `cephVersion.image ${image} contains Ceph ${sayLabel(label)}`;
 
 /** What follows the refusal of a downgrade from the version `running`. */

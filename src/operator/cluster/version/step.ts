@@ -238,6 +238,7 @@ function reportOf(world: World, pods: readonly Pod[]): FoundVersion | undefined 
         label: formatCephVersion(parsed),
         hasCrash: tools.includes("ceph-crash"),
         hasExporter: tools.includes("ceph-exporter"),
+        detectedBy: pod.metadata.uid,
       };
   }
   return undefined;

@@ -4,7 +4,7 @@ import {
   kindOfFault,
   nameOfFault,
 } from "../../src/library/crashtest/index.ts";
-import { allowances, allowed, closedBudgetMs } from "./allowances.ts";
+import { allowances, allowed, closedBudgetWaits } from "./allowances.ts";
 import type { Golden } from "./golden.ts";
 import { expectedUnder } from "./otherwise.ts";
 import type { Outcome } from "./run-plan.ts";
@@ -13,7 +13,7 @@ import type { MayLack, Workload } from "./workload.ts";
 
 /**
  * What may be done again after a fault, of these kinds where they are named: so many times more at
- * most, and why no operator could do without.
+ * most, and why. docs/develop/testing.md lists those that a better operator would not need.
  */
 export const repeatable: readonly {
   readonly what: RegExp;
@@ -53,19 +53,13 @@ export const repeatable: readonly {
     what: /^ceph iam user policy set .*"NotResource":\["arn:aws:sns:/,
     faults: /./,
     times: 1,
-    why: "the policy lists the topics that exist, and a fault may delay one of two topics that change together",
-  },
-  {
-    what: /^ceph iam user policy set .*\["sns:Publish"\],"Resource":"\*"/,
-    faults: /^write:stale/,
-    times: 1,
-    why: "an older view still has the deleted topics of the claim's own namespace, so the policy lists them again until the view is new",
+    why: "the policy lists the topics that exist; if a fault delays one of two topics that change together, no operator can know that the second follows",
   },
   {
     what: /^ceph osd require-osd-release /,
     faults: /^twoOperators$/,
     times: 1,
-    why: "each of two may find, in the same moment, that every OSD runs the release",
+    why: "Ceph has no conditional command, and each of two may find in the same moment that every OSD runs the release",
   },
 ];
 
@@ -179,7 +173,7 @@ function boundDifferences(
 ): string[] {
   const limits = allowed(fault, workload, {
     reads: sumOf(golden.tally.efforts.reads),
-    closedBudgets: Object.keys(closedBudgetMs).filter(
+    closedBudgets: Object.keys(closedBudgetWaits).filter(
       (name) => writesOfBudget(name, outcome.tally) > writesOfBudget(name, golden.tally) + 1,
     ),
   });

@@ -29,7 +29,7 @@ export interface ClaimUser extends Binding {
  * policy yet. For a user without topics of its own, a correct policy costs one request.
  */
 export function ensureTopicPolicy(
-  { ceph, kube, inTurn, signal }: Act,
+  { ceph, kube, live, inTurn, signal }: Act,
   admin: Gateway,
   user: ClaimUser,
   mayCreate: () => Promise<boolean>,
@@ -40,7 +40,9 @@ export function ensureTopicPolicy(
     if (current === undefined && !(await mayCreate())) return;
     const ofNamespace = await topicsOfNamespace(kube, user);
     if (current === policyFor(ofNamespace)) return;
-    const wanted = policyFor([...ofNamespace, ...(await topicsInUse(ceph, user))]);
+    const inUse = await topicsInUse(ceph, user);
+    if (current === policyFor([...ofNamespace, ...inUse])) return;
+    const wanted = policyFor([...(await keepExisting(live, user, ofNamespace)), ...inUse]);
     if (wanted !== current) await setUserPolicy(ceph, admin, key, wanted);
   };
   // the passes of the claim and of its notifications all write this policy
@@ -58,6 +60,17 @@ async function topicsOfNamespace(
     if (isInStore && (await olderTopic(kube, topic)) === undefined) names.push(topic.metadata.name);
   }
   return names;
+}
+
+/** An old cache may still have a deleted topic, whose name another namespace can take. */
+async function keepExisting(
+  live: KubeReader,
+  { namespace }: ClaimUser,
+  names: readonly string[],
+): Promise<string[]> {
+  if (names.length === 0) return [];
+  const existing = await listIfInstalled(live, CephBucketTopic, namespace);
+  return names.filter((name) => existing.some(({ metadata }) => metadata.name === name));
 }
 
 /** The topics that the user has created, and those to which its bucket publishes. */

@@ -629,6 +629,12 @@ test("the removal of a dead OSD leads to the manual, unless PGs wait for their t
   expect((await lookAt(world)).problems[0]?.remedy).toEqual([own, ...ofSlowOps, ...general]);
   world.ceph.setHealth("SLOW_OPS", undefined);
 
+  // the PGs may not show a change of the OSD map yet
+  await world.ceph.admin().command({ prefix: "osd primary-affinity", id: 0, weight: 0.5 });
+  expect(screen(await lookAt(world))).not.toContain("Ceph moves no data");
+  await world.clock.advance(60_000);
+  expect(screen(await lookAt(world))).toContain("Ceph moves no data");
+
   showPgs(world, { "active+remapped+backfill_wait": 1 });
   expect(verdictsOf(await lookAt(world))[0]).toBe("progress RemovingOSDs");
 

@@ -167,6 +167,8 @@ function isMereElection(seen: Observed, record: ReturnType<typeof recordOf>): bo
   if (!isChangingMons(seen)) return isMonRestarting(seen);
   // a failover causes elections too, but it follows a fault
   if (codes.some((code) => code.endsWith("_DOWN"))) return false;
+  // Ceph no longer reports an OSD as down once it is out, although replicas are still missing
+  if (codes.includes("PG_DEGRADED")) return false;
   // a mon that has left the monmap may have no Pod any more; the operator reports a silence that lasts
   return areMostMonsReady(seen) || isMonRestarting(seen);
 }

@@ -3,6 +3,7 @@
 
 import { CephCluster } from "../../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { hasWord, isCopying, isMoving } from "../../../operator/ceph/pg-state.ts";
+import { parseStamp } from "../../../operator/ceph/stamp.ts";
 import {
   apps,
   explainOsdExit,
@@ -35,7 +36,7 @@ import { certificateOf } from "./certificates.ts";
 import { lostMs } from "./missed-daemons.ts";
 import { helpFirstMons } from "./mons.ts";
 import type { ObjectState } from "./object-states.ts";
-import { countPgs } from "./placement-groups.ts";
+import { countPgs, settlingMs } from "./placement-groups.ts";
 import { unwatchedClaimRemedy } from "./unwatched-claims.ts";
 
 /** The part of a problem that says what to do. `detail` adds to the object's message. */
@@ -211,6 +212,12 @@ function endedMoveReportedAt({ ceph, cluster }: Observed, reason: string): numbe
   return wasEmptying || "PG_DEGRADED" in details ? timeOf(lastChecked) : undefined;
 }
 
+/** The PGs show only some seconds later that an OSD has returned, and that data moves again. */
+function hasOsdMapJustChanged({ ceph, now }: Observed): boolean {
+  const modified = ceph.type === "answered" ? ceph.checks.osdMap?.modified : undefined;
+  return now - (parseStamp(modified ?? "") ?? 0) < settlingMs;
+}
+
 /**
  * Why work counts as stuck; undefined if it does not. An update of many daemons, a move of data and
  * the wiping of a disk may take hours.
@@ -240,8 +247,8 @@ function stallOf(
   if (mayAwaitOthers && states.some(isMoving)) return undefined;
   // between two moves, all PGs may wait for their turn
   const resting = states.filter((each) => !isCopying(each));
-  if (reason === "RemovingOSDs" && resting.some((each) => hasWord(each, "remapped", "undersized")))
-    return movesNoData;
+  const isMoveDue = resting.some((each) => hasWord(each, "remapped", "undersized"));
+  if (reason === "RemovingOSDs" && isMoveDue && !hasOsdMapJustChanged(seen)) return movesNoData;
   // nothing says when the spec was changed, or when a phase of Rook began in an object that has
   // been Ready
   const hasBeenReady = object.status?.observedGeneration !== undefined;

@@ -29,7 +29,7 @@ import type { Topic } from "../topics.ts";
 import { helpWithMisfit, misfitOf } from "./crush-misfits.ts";
 
 /** Milliseconds after a change of the OSD map in which the PGs may not show it yet. */
-const settlingMs = 60_000;
+export const settlingMs = 60_000;
 
 /** For PGs that stay inactive although all OSDs are up. */
 export const checkOsdNetwork =

@@ -121,6 +121,7 @@ export function runOperator(world: TestWorld, conditions: Conditions = {}): Runn
       namespace: "rook-ceph",
       cephPatienceMs: 300,
       deviceIntervalMs: 0,
+      fencesDeadNodes: world.dependencies.fencesDeadNodes,
       ...(identity === undefined ? {} : { identity: `${identity}-${terms}` }),
     });
     await manager.run(stop.signal);

@@ -139,13 +139,14 @@ const intervalMs = 60_000;
  */
 const readsOfAnyWorkload = 200;
 
-/** How long a budget remains closed if a fault has made an additional pass close it. */
-export const closedBudgetMs: Readonly<Record<string, number>> = {
-  // the pass has met PGs that peer, and the budget opens 12 s after their change
-  "rook-ceph-osd": 15_000,
-  // a mon was out of quorum while the cache showed its Pod as ready. The next passes cannot tell
-  // why the budget has closed, and wait as for a stop without an answer.
-  "rook-ceph-mon-pdb": 90_000,
+/** How long a budget remains closed if one of these faults has made an additional pass close it. */
+export const closedBudgetWaits: Readonly<Record<string, { ms: number; under: RegExp }>> = {
+  // The pass has met PGs that peer, which looks like the loss of an OSD. The budget opens 12 s
+  // after their change.
+  "rook-ceph-osd": { ms: 15_000, under: /./ },
+  // A mon was out of quorum while an old cache showed its Pod as ready. The budget does not record
+  // why it has closed, so the next passes wait as for a stop without an answer.
+  "rook-ceph-mon-pdb": { ms: 90_000, under: /^watch:|^write:(stale|apiRestart|pause)/ },
 };
 
 /**
@@ -165,7 +166,10 @@ export function allowed(
     ...efforts
   } = allowances[kindOfFault(fault)];
   const share = Math.min(1, (readsOfAnyWorkload + reads) / again.reads);
-  const lateMs = Math.max(moreDelayMs, ...closedBudgets.map((name) => closedBudgetMs[name] ?? 0));
+  const waits = closedBudgets
+    .flatMap((name) => closedBudgetWaits[name] ?? [])
+    .filter(({ under }) => under.test(kindOfFault(fault)));
+  const lateMs = Math.max(moreDelayMs, ...waits.map(({ ms }) => ms));
   return {
     ...efforts,
     reads: Math.ceil(efforts.reads * share),

@@ -227,9 +227,8 @@ const editedBetween: readonly Workload[] = [
     },
     wants: (world) =>
       world.sim.ceph.state()?.mgrs.length === 2 ? undefined : "there are not two mgrs",
-    mayDiffer: {
+    mayLack: {
       what: /^(added|deleted) Pod rook-ceph\/rook-ceph-mgr-a$/,
-      times: 1,
       why: "an operator that sees both edits at once restarts the first mgr once, not twice",
     },
   },

@@ -32,7 +32,7 @@ function whenChanged(world: CrashWorld, name: string, act: () => void): void {
 const mgrPod: MayDiffer = {
   what: /^(added|deleted) Pod rook-ceph\/rook-ceph-mgr-a$/,
   times: 1,
-  why: "whether the mgr was changed once more depends on how far the operator had come",
+  why: "no operator can know that a deletion follows, so a fault decides whether the mgr is changed before it",
 };
 
 /** A user deletes it in the moment in which Ceph has done the first of what a change asks for. */

@@ -251,9 +251,8 @@ export const madeAnewWorkloads: readonly Workload[] = [
         }),
       );
     },
-    mayDiffer: {
+    mayLack: {
       what: /^(added|deleted) Pod rook-ceph\/rook-ceph-mgr-a$/,
-      times: 2,
       why: "an operator that sees only the second edit changes nothing, and the mgr keeps its Pod",
     },
   },
@@ -273,9 +272,8 @@ export const madeAnewWorkloads: readonly Workload[] = [
         })),
       );
     },
-    mayDiffer: {
+    mayLack: {
       what: /^(added|deleted) Pod rook-ceph\/rook-ceph-mgr-a$/,
-      times: 1,
       why: "an operator that sees only the second edit changes the mgr once, not twice",
     },
   },

@@ -67,6 +67,19 @@ export function edit(life: Life, spec: CephClusterSpec): void {
   life.user.change(CephCluster, life.cluster, (it) => ({ ...it, spec: { ...it.spec, ...spec } }));
 }
 
+/** Sets or removes one annotation of the Pods of a type, or of `all`. */
+export function setAnnotation(
+  life: Life,
+  type: string,
+  key: string,
+  value: string | undefined,
+): void {
+  const { annotations } = life.cluster.spec;
+  const { [key]: _previous, ...others } = annotations?.[type] ?? {};
+  const own = value === undefined ? others : { ...others, [key]: value };
+  edit(life, { annotations: { ...annotations, [type]: own } });
+}
+
 /** The user asks for the next patch release of Ceph. */
 export function patchCeph(life: Life): void {
   const patch = Number(life.cluster.spec.cephVersion?.image?.split(".").at(-1)) + 1;

@@ -3,9 +3,11 @@
 import * as fc from "fast-check";
 import { decide, type Status } from "../../../src/cli/diagnosis/decide.ts";
 import { observe } from "../../../src/cli/diagnosis/observe.ts";
+import type { Clock } from "../../../src/library/kube/index.ts";
 import { hasPower } from "../../../src/library/simkube/controllers/nodes.ts";
 import type { CephConnector } from "../../../src/operator/ceph/ceph.ts";
 import { CephError, isCephError } from "../../../src/operator/ceph/ceph-error.ts";
+import { defaultTimeoutMs } from "../../../src/operator/ceph/limits.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { type Life, minute, second } from "./months-life.ts";
 import { lacksOf } from "./months-needs.ts";
@@ -14,6 +16,7 @@ import {
   brokenParts,
   canWrite,
   copiesData,
+  findCausesOfWaits,
   hasStuckApplication,
   holdsVolume,
   indispensableNodes,
@@ -70,6 +73,7 @@ const cordonsOf = (life: Life) =>
 const lastingFacts = (life: Life) => [
   stageOf(life),
   ...brokenParts(life),
+  ...findCausesOfWaits(life),
   ...cordonsOf(life),
   ...(life.unkindness === undefined ? [] : [life.unkindness.named]),
   ...(movesData(life) ? [] : [dataRests]),
@@ -203,6 +207,16 @@ function obstacleIsNamed({ life, status, deeds, unanswered, ageOf }: Case): stri
   return isNamed ? undefined : "Kubernetes holds up an update, but it does not name the cause";
 }
 
+/** Whatever else has happened, each lasting reason to wait has a problem with a remedy. */
+function waitIsExplained({ life, status, unanswered, ageOf }: Case): string | undefined {
+  if (life.isShutDown || unanswered !== undefined || !hasQuorum(life.ceph)) return undefined;
+  const told = JSON.stringify(status.problems.filter(({ remedy }) => remedy.length > 0));
+  const untold = findCausesOfWaits(life).find(
+    (cause) => ageOf(cause) > longestWorkMs && !told.includes(cause),
+  );
+  return untold === undefined ? undefined : `work waits for ${untold}, but no problem names it`;
+}
+
 const rules = [
   outageIsTold,
   outageHasWaitingClients,
@@ -214,6 +228,7 @@ const rules = [
   workNeedsNoHelp,
   faultIsNamed,
   obstacleIsNamed,
+  waitIsExplained,
 ];
 
 /** What is wrong with an answer; empty if no rule objects. */
@@ -237,6 +252,35 @@ function deafTo(connector: CephConnector, unanswered: string): CephConnector {
         },
       };
     },
+  };
+}
+
+/**
+ * A Ceph whose answers take `ms`. The life stands still during a look, so only the command's own
+ * stopwatch runs. `onTimeout` is called for each question whose time limit is shorter.
+ */
+function slowedDown(
+  { connector, clock }: { readonly connector: CephConnector; readonly clock: Clock },
+  ms: number,
+  onTimeout: () => void,
+): { connector: CephConnector; clock: Clock } {
+  let waitedMs = 0;
+  const connect: CephConnector["connect"] = (identity) => {
+    const ceph = connector.connect(identity);
+    return {
+      close: () => ceph.close(),
+      command: async (command, options) => {
+        const limitMs = options?.timeoutMs ?? defaultTimeoutMs;
+        waitedMs += Math.min(ms, limitMs);
+        if (ms < limitMs) return ceph.command(command, options);
+        onTimeout();
+        throw new CephError("timedOut", command.prefix, `no answer within ${limitMs / 1000} s`);
+      },
+    };
+  };
+  return {
+    connector: { ...connector, connect },
+    clock: { ...clock, monotonic: () => clock.now() + waitedMs },
   };
 }
 
@@ -291,10 +335,13 @@ export class Judge {
     const turn = this.#turns[this.#steps % this.#turns.length] ?? "rests";
     this.#steps += 1;
     if (turn === "rests") return undefined;
-    const unanswered = turn === "looks" ? undefined : turn.unanswered;
+    let unanswered = turn === "looks" ? undefined : turn.unanswered;
     const { kube, ceph, clock } = life.world;
     const connector = unanswered === undefined ? ceph : deafTo(ceph, unanswered);
-    const status = decide(await observe({ kube, connector, clock, namespace }));
+    const slow = slowedDown({ connector, clock }, life.slowness?.cephMs ?? 0, () => {
+      unanswered ??= "";
+    });
+    const status = decide(await observe({ kube, ...slow, namespace }));
     const ageOf = (fact: string) => (this.#since.has(fact) ? life.now - sinceOf(fact) : -1);
     return { life, status, unanswered, deeds: this.#deeds, ageOf };
   }

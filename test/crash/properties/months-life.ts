@@ -10,6 +10,7 @@ import type { CephPace, SimState } from "../../../src/simceph/state/sim-state.ts
 import type { Drain } from "../../support/drain-node.ts";
 import { goBack, type Snapshot } from "../../support/go-back.ts";
 import type { WebhookFault } from "../../support/namespace-limits.ts";
+import { type RunningOperator, runOperator } from "../../support/slow-scene.ts";
 import {
   createTestWorld,
   type TestWorld,
@@ -64,12 +65,20 @@ export interface Unkindness {
   readonly nodes?: readonly string[];
 }
 
+/** The milliseconds that each command of Ceph takes, and each request to the API server. */
+export interface Slowness {
+  readonly cephMs: number;
+  readonly apiMs: number;
+}
+
 const clusterKey = { namespace, name: "rook-ceph" };
 
 /** A cluster that lives: its operator runs, users go about their errands, and hardware fails. */
 export class Life {
   /** The uuids of the OSDs whose disks have died, each with its claim, if it has one. */
   readonly deadDisks = new Map<string, string | undefined>();
+  /** The uuids of those among them that died while daemons were being changed. */
+  readonly diedInUpdate = new Set<string>();
   readonly drains = new Map<string, OpenDrain>();
   /** When something last failed without warning. */
   failedAt = 0;
@@ -96,6 +105,7 @@ export class Life {
   unkindness: Unkindness | undefined;
   /** When the last unkindness ended, so that the work behind it could continue. */
   kindAgainAt = 0;
+  slowness: Slowness | undefined;
   watchers: readonly Watcher[] = [];
   afterStep: (() => Promise<void>) | undefined;
   readonly site: Site;
@@ -106,6 +116,8 @@ export class Life {
   #errands = new Map<Errand, number | (() => boolean)>();
   /** The store's version after the last pass, and when the next is due. */
   #pass = { version: "", at: 0 };
+  /** While it runs, it makes the passes. */
+  #operator: RunningOperator | undefined;
   /** The last state of Ceph's maps, and since when nothing has happened. */
   #calm = { maps: "", since: 0 };
 
@@ -143,7 +155,8 @@ export class Life {
   }
 
   get isUpdateBad(): boolean {
-    return this.cluster.spec.annotations?.["osd"] !== undefined;
+    const annotations = Object.values(this.cluster.spec.annotations ?? {});
+    return annotations.some((each) => each?.[hangsAnnotation] !== undefined);
   }
 
   get isShutDown(): boolean {
@@ -205,6 +218,20 @@ export class Life {
     }
   }
 
+  /** Runs the whole operator, to which `slowness` applies. Returns the function that kills it. */
+  runWholeOperator(): () => void {
+    const operator = runOperator(this.world, {
+      cephMs: () => this.slowness?.cephMs ?? 0,
+      apiMs: () => this.slowness?.apiMs ?? 0,
+    });
+    this.#operator = operator;
+    return () => {
+      operator.kill();
+      this.#operator = undefined;
+      this.#pass.at = this.now;
+    };
+  }
+
   /** Restores etcd. The operator goes on at once. */
   async goBackTo(snapshot: Snapshot): Promise<void> {
     this.note("etcd is restored");
@@ -245,6 +272,7 @@ export class Life {
    */
   async #reconcileIfDue(): Promise<void> {
     const { world } = this;
+    if (this.#operator !== undefined) return;
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
       return;
     const result = await world.reconcile(clusterKey);
@@ -261,6 +289,8 @@ export class Life {
 
   async #step(until: number): Promise<void> {
     const { clock, ceph } = this.world;
+    // the whole operator has so many timers that a step for each would cost too much
+    if (this.#operator !== undefined) return clock.advance(5 * second);
     const next = Math.min(
       until,
       this.#pass.at,

@@ -9,9 +9,9 @@ import {
 import { budgetsOf } from "../../../src/library/simkube/api/evict.ts";
 import type { SimObject } from "../../../src/library/simkube/api/sim-object.ts";
 import {
-  hasPower,
   isOutOfService,
   isSound,
+  outOfService,
 } from "../../../src/library/simkube/controllers/nodes.ts";
 import { ReplicaSet } from "../../../src/library/simkube/controllers/sim-kinds.ts";
 import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
@@ -136,7 +136,7 @@ const idOf = ({ metadata }: Pick<Pod, "metadata">) => Number(metadata.labels?.["
 const hasJustFailed = (life: Life) => life.now - life.failedAt < noticedAfterMs;
 const domainOf = ({ site }: Life, { location }: SimOsd) =>
   location.find(([type]) => type === (site.on === "disks" ? "host" : "zone"))?.[1];
-const isInService = (node: Node) =>
+export const isInService = (node: Node) =>
   isSound(node) &&
   node.spec?.unschedulable !== true &&
   !isOutOfService(node) &&
@@ -149,13 +149,25 @@ function runsOsd({ ceph }: Life, pod: Pod): boolean {
 }
 
 /**
- * Whether Kubernetes deletes this Pod because its node is not Ready. No budget prevents that. An
- * update would have scaled the Pod's ReplicaSet to 0.
+ * Whether Kubernetes deletes this Pod because it no longer tolerates a taint of its node. No budget
+ * prevents that. An eviction comes before that time, and an update scales the Pod's ReplicaSet to 0.
  */
-function isDeletedByTaint({ user }: Life, { metadata, spec }: Pod): boolean {
+function isDeletedByTaint({ user, now }: Life, { metadata, spec }: Pod): boolean {
   const node = user.get(Node, { name: spec?.nodeName ?? "" });
   const set = user.get(ReplicaSet, { namespace, name: metadata.ownerReferences?.[0]?.name ?? "" });
-  return node !== undefined && !hasPower(node) && set?.spec.replicas === 1;
+  if (node === undefined || set?.spec.replicas !== 1) return false;
+  const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
+  const taintedForMs = now - Date.parse(ready?.lastTransitionTime ?? "");
+  return (node.spec?.taints ?? []).some(({ key, effect }) => {
+    if (effect !== "NoExecute") return false;
+    if (key === outOfService) return true;
+    const toleration = spec?.tolerations?.find(
+      (each) => each.key === undefined || each.key === key,
+    );
+    // Kubernetes gives each Pod a toleration of five minutes, unless it has its own
+    const seconds = toleration === undefined ? 300 : toleration.tolerationSeconds;
+    return seconds !== undefined && taintedForMs >= seconds * 1000;
+  });
 }
 
 /** No eviction and no update may make a PG inactive. */
@@ -197,6 +209,17 @@ function openDomains(life: Life): string[] {
     : [];
 }
 
+/**
+ * No operator can start a new mon whose Pod Kubernetes refuses, or whose spec makes it crash. What
+ * needs that mon may wait, if the status names the cause.
+ */
+function saysWhyNoMonStarts({ unkindness, cluster }: Life): boolean {
+  const message = cluster.status?.message ?? "";
+  const crashes = cluster.spec.annotations?.["all"]?.[hangsAnnotation] !== undefined;
+  if (crashes && /mon.* is crash-looping/.test(message)) return true;
+  return unkindness !== undefined && message.includes(unkindness.named);
+}
+
 /** A drain ends while no copy is missing but those of its own node, and all other daemons run. */
 function blockedDrains(life: Life): Lasting[] {
   const { ceph, site } = life;
@@ -213,8 +236,7 @@ function blockedDrains(life: Life): Lasting[] {
     const haveNodes = life.user
       .list(Node)
       .every((node) => (node.metadata.name === name ? isSound(node) : isInService(node)));
-    // the successor of a lost mon gets no Pod
-    const lacksThirdMon = ceph.mons.length < 3 && life.unkindness !== undefined;
+    const lacksThirdMon = ceph.mons.length < 3 && saysWhyNoMonStarts(life);
     const isFree =
       !lacksThirdMon &&
       haveCopies &&
@@ -235,9 +257,11 @@ function deadOsds(life: Life): Lasting[] {
     hasQuorum(ceph) &&
     ceph.mgrs.length > 0 &&
     pgStates(ceph).every(({ state_name }) => state_name === "active+clean");
-  if (!isClean || !life.user.list(Node).every(isInService) || life.isUpdateBad) return [];
-  // no OSD is removed while an update is unfinished
-  if (life.unkindness !== undefined) return [];
+  if (!isClean || !life.user.list(Node).every(isInService)) return [];
+  // An OSD may fail because of its change, and its removal would let that change continue. So none
+  // is removed while an update is stuck, which the status must say.
+  const mayBeStuck = life.isUpdateBad || life.unkindness !== undefined;
+  if (mayBeStuck && life.cluster.status?.message?.includes("Updating ")) return [];
   const dead = [...ceph.osds.values()].filter((osd) => life.deadDisks.has(osd.uuid) && !osd.in);
   return dead.map(({ id }) => [
     `osd.${id} is dead and stays, although Ceph has copied its data`,
@@ -284,7 +308,7 @@ function absentMons(life: Life, lasted: ReadonlyMap<string, number>): Lasting[] 
     .some((node) => isInService(node) && !taken.has(node.metadata.name));
   return monsOut(life).flatMap(([id, node]): Lasting[] => [
     [outOfQuorum(id), Number.POSITIVE_INFINITY],
-    ...(hasSpare && !isSound(node) && life.unkindness === undefined
+    ...(hasSpare && !isSound(node) && !saysWhyNoMonStarts(life)
       ? [[`mon.${id} is not replaced, although a node is free`, hour] as const]
       : []),
   ]);
@@ -301,9 +325,11 @@ function hasLostMon(life: Life, outForMs: (id: string) => number): boolean {
       .some(
         ({ metadata, spec }) => metadata.labels?.["mon"] === id && spec?.nodeName !== undefined,
       );
-    const isRefused = life.user
-      .get(Deployment, { namespace, name: `rook-ceph-mon-${id}` })
-      ?.status?.conditions?.some(({ type }) => type === "ReplicaFailure");
+    const deployment = life.user.get(Deployment, { namespace, name: `rook-ceph-mon-${id}` });
+    // a mon that crashes with a bad edit looks like one with a broken store
+    if (hangs(deployment as SimObject | undefined))
+      return outForMs(id) >= 10 * minute - noticedAfterMs;
+    const isRefused = deployment?.status?.conditions?.some(({ type }) => type === "ReplicaFailure");
     const mayBeDrain = node.spec?.unschedulable === true || (isInService(node) && !isRefused);
     const promisedMs = (mayBeDrain ? 20 : 10) * minute;
     return (isDrained || !isInService(node)) && outForMs(id) >= promisedMs - noticedAfterMs;

@@ -30,7 +30,10 @@ const podsOf = (life: Life, deployment: Deployment) =>
     .pods(typeOf(deployment))
     .filter(({ metadata }) => metadata.labels?.["ceph_daemon_id"] === idOf(deployment));
 
-function serves({ ceph }: Life, deployment: Deployment): boolean {
+/** `mon.a` */
+export const nameDaemon = (deployment: Deployment) => `${typeOf(deployment)}.${idOf(deployment)}`;
+
+export function serves({ ceph }: Life, deployment: Deployment): boolean {
   if (!deployment.status?.readyReplicas) return false;
   if (typeOf(deployment) === "mon") return ceph.quorum.includes(idOf(deployment));
   return typeOf(deployment) !== "osd" || ceph.osds.get(Number(idOf(deployment)))?.up === true;
@@ -62,7 +65,7 @@ export function watchStops(life: Life): Watcher {
     });
 
   function judge(before: Deployment, after: Deployment): void {
-    const daemon = `${typeOf(after)}.${idOf(after)}`;
+    const daemon = nameDaemon(after);
     const { quorum, mons } = life.ceph;
     const costsQuorum = mons.length > 2 && (quorum.length - 1) * 2 <= mons.length;
     if (typeOf(after) === "mon" && costsQuorum && life.now - life.failedAt > minute)

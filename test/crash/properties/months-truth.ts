@@ -10,6 +10,7 @@ import {
   Pod,
 } from "../../../src/library/kube/kinds.ts";
 import { hasPower, isSound } from "../../../src/library/simkube/controllers/nodes.ts";
+import { hangsAnnotation } from "../../../src/simceph/pods/daemon-pods.ts";
 import { hasQuorum } from "../../../src/simceph/state/observe.ts";
 import { reportedPgs } from "../../../src/simceph/state/pg-reports.ts";
 import { pgStates } from "../../../src/simceph/state/placement-groups.ts";
@@ -85,6 +86,28 @@ export function brokenParts(life: Life): string[] {
     ...dead.map(({ id }) => `osd.${id}`),
     ...(life.now < life.mgrsStartAt ? ["mgr"] : []),
   ];
+}
+
+/**
+ * What the other judges accept as a reason for a drain, an update or a removal to wait: failed
+ * nodes, dead disks, the victims of a bad edit, and an obstacle that keeps a daemon without a Pod.
+ */
+export function findCausesOfWaits(life: Life): string[] {
+  const deployments = life.user.list(Deployment, namespace);
+  const isRefused = ({ status }: Deployment) =>
+    status?.conditions?.some(({ type }) => type === "ReplicaFailure") === true;
+  const obstacles = life.unkindness && deployments.some(isRefused) ? [life.unkindness.named] : [];
+  const missed = missedNodes(life);
+  // the problem of a node stands for those of its daemons
+  if (missed.length > 0) return missed;
+  const dead = [...life.ceph.osds.values()].filter(({ uuid }) => life.deadDisks.has(uuid));
+  const victims = deployments
+    // the operator stops a mon that it replaces
+    .filter(({ spec }) => spec?.replicas !== 0)
+    .filter(({ spec }) => spec?.template.metadata?.annotations?.[hangsAnnotation] !== undefined)
+    .map(({ metadata: { labels = {} } }) => [labels["ceph_daemon_type"], labels["ceph_daemon_id"]])
+    .map(([type, id]) => (type === "osd" ? `osd.${id}` : `${type} ${id}`));
+  return [...obstacles, ...dead.map(({ id }) => `osd.${id}`), ...victims];
 }
 
 /** Whether nothing lacks or is broken, all nodes are on, and daemons have their Pods and claims. */

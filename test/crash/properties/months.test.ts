@@ -121,6 +121,35 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [deed("badUpdate", 0, 3 * hour), deed("update")],
     turns: ["looks", "rests", "rests"],
   },
+  "a disk that dies just before an edit of all daemons": {
+    site: { ...site, osdsEach: 2 },
+    deeds: [deed("diskDies", 3 * hour, 45 * second), deed("editOfAll", 0, 2 * hour)],
+    turns: ["looks", "rests", "rests"],
+  },
+  "a bad edit of all daemons": { deeds: [deed("badEditOfAll", 90 * minute)] },
+  "a node that fails beside a bad edit of all daemons": {
+    deeds: [deed("badEditOfAll", 90 * minute), deed("nodeFails", 90 * minute)],
+  },
+  "an edit of all daemons beside slow mons": {
+    deeds: [deed("cephIsSlow", 15 * minute, minute), deed("editOfAll")],
+    turns: ["looks", "rests", "rests"],
+  },
+  "a drain beside a slow API server": {
+    deeds: [deed("apiServerIsSlow", 15 * minute, minute), deed("maintenance")],
+    turns: ["looks", "rests", "rests"],
+  },
+  "a node that fails beside slow mons": {
+    deeds: [deed("cephIsSlow", 15 * minute, minute), deed("nodeFails")],
+    turns: ["looks", "rests", "rests"],
+  },
+  "a new mon whose only free node does not reach the others": {
+    site: { ...site, mgrs: 2, isSingle: true },
+    deeds: [
+      { ...deed("moveMon", 0, 10 * second), which: 9 },
+      { ...deed("nodeHalfFails", 90 * minute), which: 23 },
+    ],
+    turns: ["rests", { unanswered: "status" }],
+  },
   "the growth from one node": { site: { ...site, isSingle: true } },
   "a kubelet that stands still": { deeds: [{ ...deed("nodeHalfFails", 90 * minute), which: 0 }] },
   "a container runtime that stops": {

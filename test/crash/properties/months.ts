@@ -21,7 +21,9 @@ import {
   nodeOf,
   patchCeph,
   power,
+  setAnnotation,
 } from "./months-deeds.ts";
+import { editErrands, findUnedited, watchEdits } from "./months-edits.ts";
 import { fenceErrands, rebootIfAsked } from "./months-fences.ts";
 import { Judge, type Nature, type Turn, turns } from "./months-judge.ts";
 import {
@@ -39,6 +41,7 @@ import { harmlessNeighbours, neighbourErrands } from "./months-neighbours.ts";
 import { type Restore, restoreEtcd, takeSnapshot } from "./months-restore.ts";
 import { boundOn, growFromOneNode, shapeErrands } from "./months-shapes.ts";
 import { diskOf, namespace, type Site, sites, zoneIndexOf } from "./months-site.ts";
+import { slowErrands } from "./months-slow.ts";
 import { watchStops } from "./months-stops.ts";
 import { unkindErrands } from "./months-unkind.ts";
 
@@ -155,6 +158,8 @@ const errands = {
   ...dataErrands,
   ...unkindErrands,
   ...neighbourErrands,
+  ...editErrands,
+  ...slowErrands,
   /** The nodes come back over several minutes. */
   *powerCut(life: Life, { which, forMs }: Deed): Errand {
     for (let n = 0; n < life.nodes.length; n += 1)
@@ -173,6 +178,7 @@ const errands = {
     if (pod === undefined || osd?.up !== true || !isComplete(life)) return;
     life.note(`the disk of osd.${osd.id} dies`);
     life.failedAt = life.now;
+    if (life.cluster.status?.phase !== "Ready") life.diedInUpdate.add(osd.uuid);
     life.deadDisks.set(osd.uuid, pod.metadata.labels?.["ceph.rook.io/pvc"]);
     // the chosen Pod may be a former one of that OSD, which a kubelet has evicted
     const { metadata } = pods.find((each) => each.metadata.uid === osd.pod) ?? pod;
@@ -193,9 +199,9 @@ const errands = {
    */
   *badUpdate(life: Life, { which, forMs }: Deed): Errand {
     if (life.isUpdateBad) return;
-    edit(life, { annotations: { osd: { [hangsAnnotation]: which % 2 ? "and crashes" : "true" } } });
+    setAnnotation(life, "osd", hangsAnnotation, which % 2 ? "and crashes" : "true");
     yield forMs + 6 * hour;
-    edit(life, { annotations: {} });
+    setAnnotation(life, "osd", hangsAnnotation, undefined);
   },
   /** The active mgr ends, and new Pods of mgrs take long. */
   *mgrFails(life: Life, { forMs }: Deed): Errand {
@@ -211,7 +217,9 @@ const errands = {
 function natureOf({ type }: Deed): Nature {
   // nothing tells the command that the disks of a deleted Node will return
   if (type === "renameNode") return "other";
-  const isUpkeep = ["maintenance", "rollingReboot", "newDisk", "update"].includes(type);
+  const isUpkeep = ["maintenance", "rollingReboot", "newDisk", "update", "editOfAll"].includes(
+    type,
+  );
   if (isUpkeep || [shapeErrands, dataErrands, harmlessNeighbours].some((some) => type in some))
     return "work";
   const faults = ["nodeFails", "nodeHalfFails", "applicationsNodeFails", "diskDies", "mgrFails"];
@@ -240,7 +248,7 @@ export interface Run {
 export async function livesThrough(run: Run): Promise<number> {
   const { site, hardware, deeds, restore } = run;
   const life = await Life.begin(site, hardware);
-  life.watchers = [watchNeeds(life), watchStops(life)];
+  life.watchers = [watchNeeds(life), watchStops(life), watchEdits(life)];
   const judge = new Judge(life, run.turns);
   life.afterStep = () => judge.takeTurn();
   try {
@@ -265,7 +273,7 @@ export async function livesThrough(run: Run): Promise<number> {
     await life.live(7 * day);
     deleteDeadClaims(life);
     if (life.deadDisks.size > 0) await life.live(day);
-    const [lack] = lacksOf(life);
+    const [lack] = [...lacksOf(life), ...findUnedited(life).map((name) => `${name} lacks an edit`)];
     if (lack !== undefined) throw new Error(`after a week of peace, ${lack}`);
     if (restore !== undefined && snapshot !== undefined) {
       judge.expect("other");
@@ -317,6 +325,9 @@ const deedAmong = (types: readonly Deed["type"][]): fc.Arbitrary<Deed> =>
 const anyDeed = deedAmong([
   "maintenance",
   "maintenance",
+  // twice as often, so that these two meet
+  "editOfAll",
+  "diskDies",
   ...(Object.keys(errands) as Deed["type"][]),
 ]);
 

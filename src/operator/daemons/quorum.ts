@@ -124,12 +124,26 @@ export function votingMons(
 ): readonly Stored<Deployment>[] {
   const count = cluster?.spec.mon?.count ?? all.length;
   const leaving = all.length > count ? all.find((mon) => hasLeftMonmap(mon, pods)) : undefined;
-  const mons = all.filter((mon) => mon !== leaving);
+  return withoutJoining(
+    all.filter((mon) => mon !== leaving),
+    count,
+  );
+}
+
+/**
+ * A new mon that fails may get a successor, so several can be outside the monmap. But only the newest
+ * is taken for one because of `count`, which a user may have lowered after the others had stopped.
+ */
+function withoutJoining(
+  mons: readonly Stored<Deployment>[],
+  count: number,
+): readonly Stored<Deployment>[] {
   const [before, newest] = mons.toSorted(byAge).slice(-2);
   const isAwaited = before && newest && byAge(before, newest) < 0 && !presenceOf(newest).hasAllPods;
   const areTooMany = mons.length > count;
   const isJoining = isAwaited && (areTooMany || wasNeverAvailable(newest));
-  return isJoining ? mons.filter((mon) => mon !== newest) : mons;
+  const older = mons.filter((mon) => mon !== newest);
+  return isJoining ? withoutJoining(older, older.length) : mons;
 }
 
 const byAge = (a: Stored<Deployment>, b: Stored<Deployment>) =>

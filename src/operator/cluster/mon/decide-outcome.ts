@@ -175,7 +175,7 @@ function outcomeWithoutQuorum(findings: MonFindings): Outcome {
   const limit = world.context.spec.healthCheck.monFailover?.timeoutMs ?? Number.POSITIVE_INFINITY;
   const isGone = ({ movedTo, out }: MonView) =>
     out !== undefined && (movedTo !== undefined || world.now - out.since > limit);
-  const gone = plan.views.filter((mon) => mon.isMember && mon.hasDeployment && isGone(mon));
+  const gone = plan.views.filter((mon) => mon.hasDeployment && isGone(mon));
   const isLost = judgeQuorumInPass(world) === "lost";
   if (!isLost || placed.length === 0 || gone.length * 2 < placed.length)
     return waiting(

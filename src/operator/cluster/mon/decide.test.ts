@@ -97,12 +97,11 @@ const add = (id: string, instead?: string): MonDecision => ({
   ...(instead === undefined ? {} : { instead }),
 });
 
+// test/search/mons.test.ts shows that each change is safe and ends. These rows say which is chosen.
 describe("the next change to the mons", () => {
   test.each<[what: string, seen: ObservedMons, wanted: object]>([
-    ["as many as wanted, all in quorum: no change", see("a b c", 3), { type: "settled" }],
     ["an even number is allowed", see("a b", 2), { type: "settled" }],
 
-    ["three wanted, one exists: one more", see("a", 3), add("b")],
     ["the next letter was never used before", see("a b g", 5), add("h")],
     ["only one new mon at a time", see("a b-", 3), { type: "awaitJoin", id: "b" }],
     [
@@ -205,14 +204,6 @@ describe("the next change to the mons", () => {
       see("a b c d! e+!", 3),
       { type: "leaveMap", id: "e" },
     ],
-    [
-      "after the monmap, its remaining objects are deleted",
-      see("a b c d.", 3),
-      { type: "clearAway", id: "d" },
-    ],
-    ["and its address", see("a b d c,", 3), { type: "clearAway", id: "c" }],
-    ["from two to one with both in quorum", see("a b", 1), { type: "dismiss", id: "b" }],
-    ["and out of the monmap", see("a b+", 1), { type: "leaveMap", id: "b" }],
 
     [
       "the operator waits for a mon that is out of quorum",
@@ -243,8 +234,6 @@ describe("the next change to the mons", () => {
       { type: "awaitJoin", id: "d", instead: "c" },
     ],
     ["then the lost mon leaves", see("a b c!! d", 3), { type: "dismiss", id: "c" }],
-    ["and also leaves the monmap", see("a b c+!! d", 3), { type: "leaveMap", id: "c" }],
-    ["and its remaining objects are deleted", see("a b c.!! d", 3), { type: "clearAway", id: "c" }],
     [
       "a mon that comes back in time stays, and the new one leaves",
       see("a b c d-", 3),
@@ -276,13 +265,6 @@ describe("the next change to the mons", () => {
       see("a b c!!", 3, { full: true, ...clash }),
       { type: "dismiss", id: "c", makesWay: true },
     ],
-    [
-      "and also leaves the monmap",
-      see("a b c+!!", 3, { full: true, ...clash }),
-      { type: "leaveMap", id: "c", makesWay: true },
-    ],
-    ["then its remaining objects are deleted", see("a b c.!!", 3), { type: "clearAway", id: "c" }],
-    ["and the new mon starts", see("a b", 3, { begun: "d" }), add("d")],
     [
       "it stays if it is in quorum again",
       see("a b c+", 3, { full: true, ...clash }),
@@ -352,8 +334,6 @@ describe("the next change to the mons", () => {
       see("a b c d-*", 3),
       { type: "dismiss", id: "d" },
     ],
-    ["the same for a single mon, whose successor joins first", see("a*", 1), add("b", "a")],
-    ["after which it leaves", see("a* b", 1), { type: "dismiss", id: "a" }],
     ["a lost mon is replaced before them", see("a* b* c!!", 3), add("d", "c")],
     ["and leaves before them", see("a* b* c!! d", 3), { type: "dismiss", id: "c" }],
     ["missing mons come first", see("a* b*", 3), add("c")],
@@ -390,12 +370,6 @@ describe("the next change to the mons", () => {
     ],
     ["an unknown mon that is not reconciled stays", see("a b c x+~", 3), { type: "settled" }],
 
-    ["an address created for a new mon is used", see("a b d,", 3, { begun: "d" }), add("d")],
-    [
-      "or deleted if no mon is needed any more",
-      see("a b c d,", 3, { begun: "d" }),
-      { type: "clearAway", id: "d" },
-    ],
     [
       "a running new mon does not stop while it may be joining, if the others would then be too few",
       see("a b.", 1),

@@ -291,14 +291,20 @@ export function makingRoom(
       .some(({ id, hostname }) =>
         hostname === undefined ? blocksMovable(mons, mon, id, seen) : hostname === mon.hostname,
       );
+  const isGivenUp = (mon: MonView) => seen !== undefined && isLost(seen, mon);
+  // The roll-out lets an outdated mon share its node with its successor. But it restarts no mon that
+  // runs out of quorum, so a lost one would keep the successor off permanently.
+  const mayShareNode = (mon: MonView) =>
+    mon.outdated === "sameNode" && !(mon.keepsOthersOff && isGivenUp(mon));
   return idsOf(
     mons.filter(
       (mon) =>
         mon.isMember &&
-        mon.isInMap &&
+        // a mon outside the monmap may be joining, unless it has failed to do so
+        (mon.isInMap || isGivenUp(mon)) &&
         mon.out !== undefined &&
         !mon.isUnmanaged &&
-        mon.outdated !== "sameNode" &&
+        !mayShareNode(mon) &&
         isInTheWay(mon),
     ),
   );
@@ -340,6 +346,8 @@ export function lostAt(seen: ObservedMons, mon: MonView): number | undefined {
   if (failover === undefined || mon.out === undefined || mon.isUnmanaged) return undefined;
   const settledAt = now - quorumAgeMs + settledQuorumMs;
   if (mon.node === "gone") return now;
+  // it cannot return while it makes room, and a Deployment without Pods dates no outage
+  if (mon.isStopped === true) return now;
   // a successor would lack the same image
   if (isHeldDown(mon) || mon.lacksImage === true) return undefined;
   // a refused Pod says nothing about the mon's store, and a successor's Pod would be refused too
@@ -519,7 +527,8 @@ function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView |
 
 /**
  * The member to remove while too few are in quorum: a new mon that failed to join, if another node
- * can take the next attempt; or a lost mon next to one that may come back.
+ * can take the next attempt, or if the mon that it was to replace has taken its node back; or a lost
+ * mon next to one that may come back.
  */
 function lostSurplus(
   seen: ObservedMons,
@@ -528,8 +537,11 @@ function lostSurplus(
 ): MonView | undefined {
   if (joining.some((mon) => !lost.includes(mon))) return undefined;
   const failed = joining.at(-1);
-  if (failed !== undefined) return "hostname" in seen.next ? failed : undefined;
-  return lost[0];
+  if (failed === undefined) return lost[0];
+  const isShutOut = seen.mons.some(
+    (mon) => mon.isInQuorum && mon.keepsOthersOff && mon.hostname === failed.hostname,
+  );
+  return "hostname" in seen.next || isShutOut ? failed : undefined;
 }
 
 function dismiss(seen: ObservedMons, mon: MonView): MonDecision {

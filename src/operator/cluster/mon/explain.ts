@@ -4,7 +4,7 @@ import { appOf, doNotReconcileLabel } from "../../daemons/labels.ts";
 import { monIpAnnotation } from "../../daemons/names.ts";
 import { isAsleep } from "../../daemons/pod/asleep.ts";
 import { isReady, timeOfDay, youngest } from "../../daemons/pod/pods.ts";
-import { countVoters } from "../../daemons/quorum.ts";
+import { countVoters, doesMajorityRun } from "../../daemons/quorum.ts";
 import { sayMoving, sayProgress } from "../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../daemons/rollout/roll-out.ts";
 import { daemonTrouble } from "../../daemons/trouble/daemon-trouble.ts";
@@ -385,7 +385,10 @@ function sayAway(findings: MonFindings): string[] {
   const { world, plan, placed } = findings;
   const shared: Troubled[] = [];
   const single: string[] = [];
-  for (const mon of placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? [])) {
+  const wanted = placed.flatMap(({ id }) => plan.views.find((each) => each.id === id) ?? []);
+  // a mon that is being removed has a vote until it has left the monmap
+  const leaving = plan.views.filter((mon) => !mon.isMember && mon.hasDeployment);
+  for (const mon of plan.quorum === undefined ? [...wanted, ...leaving] : wanted) {
     // a mon that is stopped for its successor stays until that one is in quorum, however long
     const hasSuccessor = makingRoom(plan.views, placed, plan.seen).includes(mon.id);
     const at = plan.seen === undefined || hasSuccessor ? undefined : lostAt(plan.seen, mon);
@@ -450,35 +453,31 @@ function troubleOf(world: World, { views, quorum }: MonPlan, id: string): string
   if (left !== undefined) return left;
   if (mon?.movedTo !== undefined && mon.out !== undefined) return `cannot serve: ${sayMoved(mon)}`;
   if (trouble !== undefined) return sayTrouble(trouble, world.now);
-  if (
-    quorum === undefined ||
-    quorum.inQuorum.size === 0 ||
-    mon === undefined ||
-    mon.out === undefined ||
-    !mon.isInMap
-  )
+  if (quorum === undefined || quorum.inQuorum.size === 0 || mon?.out === undefined)
     return undefined;
+  if (!mon.isInMap) return sayLateJoin(world, mon.out, pod);
   return pod === undefined ? `has no Pod${node}` : `is ${sayOut(mon.out)}${node}`;
 }
 
-const serves = (pod: Pod | undefined): boolean => pod !== undefined && isReady(pod);
+/** For a new mon that runs, and should have joined by now; undefined for any other. */
+function sayLateJoin(world: World, out: MonOut, pod: Pod | undefined): string | undefined {
+  if (pod === undefined || out.pod !== "ready" || world.now - out.since < restartMs)
+    return undefined;
+  const log = `kubectl logs -n ${world.context.namespace} ${pod.metadata.name}`;
+  return `is running but has not joined the quorum; check that its node and the other mons reach each other on ports 3300 and 6789: ${log}`;
+}
 
-/**
- * If the Pods of all mons have been running for a while, nothing else explains why Ceph does not
- * answer.
- */
-function saySilent(world: World, plan: MonPlan, placed: readonly PlacedMon[]): string {
-  const since = youngest(world.pods.filter((pod) => appOf(pod) === apps.mon));
-  const isExplained = placed.some(
-    ({ id }) => troubleOf(world, plan, id) !== undefined || !serves(podOfMon(world.pods, id)),
-  );
+/** If a majority has been running for a while, no mon's trouble explains why Ceph is silent. */
+function saySilent(world: World): string {
+  const since = youngest(world.pods.filter((pod) => appOf(pod) === apps.mon && isReady(pod)));
+  const isExplained = !doesMajorityRun(countVoters(world));
   if (isExplained || since === undefined || world.now - since < patienceMs) return "";
   return `; their Pods have been running since ${timeOfDay(since)}, but Ceph does not answer in time; check the load on their nodes and disks, and that mons and operator can reach the mons on ports 3300 and 6789: kubectl logs -n ${world.context.namespace} -l app=${apps.mon}`;
 }
 
 /** The progress while Ceph does not answer. */
 export function sayUnanswered(findings: MonFindings): string {
-  return `${sayMons(findings)}${saySilent(findings.world, findings.plan, findings.placed)}`;
+  return `${sayMons(findings)}${saySilent(findings.world)}`;
 }
 
 /** For mons that have been away for long, and without which there is no majority. */

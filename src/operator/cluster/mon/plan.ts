@@ -93,7 +93,8 @@ function hasOtherPorts({ context }: World, { endpoints }: MonObjects): boolean {
   );
 }
 
-function decideFrom(
+/** The pure part of `planMons`. */
+export function decideFrom(
   world: World,
   { objects, quorum, barred }: Pick<MonPlan, "objects" | "quorum" | "barred">,
   mayChange: boolean,

@@ -7,8 +7,6 @@ import {
   Service,
   specVersionOf,
 } from "../../../library/kube/index.ts";
-import { daemonIndex } from "../../ceph/daemon-letters.ts";
-import type { MonPort } from "../../ceph/mon-host.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { monPortOf } from "../../daemons/known-mons.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -35,7 +33,7 @@ import { brokenOsds } from "../pods/broken-osds.ts";
 import { monType } from "../pods/daemon-types.ts";
 import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
-import { type MonDecision, makingRoom } from "./decide.ts";
+import { makingRoom } from "./decide.ts";
 import { resultOfMons } from "./decide-outcome.ts";
 import { differingMons } from "./differences.ts";
 import {
@@ -44,14 +42,14 @@ import {
   explainRejectedService,
   type MonsFact,
 } from "./explain.ts";
-import type { MonHold } from "./hold.ts";
+import { holdOf, type MonHold } from "./hold.ts";
+import { type Member, membersOf } from "./members.ts";
 import { askedNetwork, contextOfMon, type MonNetwork } from "./network/network.ts";
 import { removeWrongServices } from "./network/remove-wrong-services.ts";
-import { hasAddressInDoubt, type MonView } from "./observe.ts";
+import { hasAddressInDoubt } from "./observe.ts";
 import { monFields } from "./placement/explain-placement.ts";
 import { findNodes } from "./placement/find-nodes.ts";
-import { newMonIds } from "./placement/known.ts";
-import { type KnownLocation, locateMon } from "./placement/locate-mon.ts";
+import { locateMon } from "./placement/locate-mon.ts";
 import { pinMons, warnOfSharedPorts } from "./placement/shared-ports.ts";
 import { changes, type MonPlan, planMons } from "./plan.ts";
 import { monDeployment, monService } from "./pod/build.ts";
@@ -304,69 +302,12 @@ async function stoppedFor(
   return isDeepStrictEqual(versionsOf(live), versionsOf(seen)) ? stopped : undefined;
 }
 
-/** A wanted mon and what is known about its place. */
-interface Member extends KnownLocation, Pick<MonView, "otherService"> {
-  readonly id: string;
-  readonly address?: string;
-  readonly port?: MonPort;
-}
-
 /**
  * The network that an existing mon was created for, or the one that the spec requests for a new
  * mon.
  */
 function networkOf({ context }: World, { views }: MonPlan, id: string): MonNetwork {
   return views.find((mon) => mon.id === id)?.network ?? askedNetwork(context.spec);
-}
-
-/**
- * The mons in the endpoints, changed by the decision; for a new cluster, as many as the spec
- * requests.
- */
-function membersOf(world: World, { views, decision, lastIndex }: MonPlan): Member[] {
-  const members: Member[] = withoutTwins(views.filter((mon) => isMemberAfter(mon, decision)));
-  if (decision?.type === "add")
-    members.push({
-      id: decision.id,
-      hostname: decision.hostname,
-      isNew: true,
-      ...addressMade(views, decision.id),
-    });
-  if (members.length > 0) return members.sort((a, b) => daemonIndex(a.id) - daemonIndex(b.id));
-  return newMonIds(world.context.spec.mon.count, world.context.spec.mon.externalIds, lastIndex).map(
-    (id) => ({
-      id,
-      ...addressMade(views, id),
-    }),
-  );
-}
-
-/**
- * Removes mons that are recorded with the address of another one, as by a user's edit. A monmap
- * lists an address once, so at most one of them has joined. If Ceph does not answer, the one with a
- * Deployment counts, or the first.
- */
-function withoutTwins(mons: readonly MonView[]): MonView[] {
-  const rank = ({ isInMap, hasDeployment }: MonView) => (isInMap ? 2 : hasDeployment ? 1 : 0);
-  const byRank = mons.toSorted((a, b) => rank(b) - rank(a));
-  return mons.filter(
-    ({ id, address }) =>
-      address === undefined || byRank.find((mon) => mon.address === address)?.id === id,
-  );
-}
-
-function isMemberAfter(
-  mon: { readonly id: string; readonly isMember: boolean },
-  decision: MonDecision | undefined,
-): boolean {
-  if (decision?.type === "adopt" && decision.ids.includes(mon.id)) return true;
-  return mon.isMember && !(decision?.type === "dismiss" && decision.id === mon.id);
-}
-
-/** The address of a Service that an earlier attempt created. */
-function addressMade(views: MonPlan["views"], id: string): Pick<Member, "address" | "network"> {
-  const { address, network } = views.find((mon) => mon.id === id) ?? {};
-  return address === undefined || network === undefined ? {} : { address, network };
 }
 
 /**
@@ -405,20 +346,4 @@ async function locate(
   if (address === undefined || address === "")
     throw new Error(explainMons({ type: "serviceWithoutAddress", id: mon.id }));
   return { address };
-}
-
-/**
- * Why the operator must not stop a mon: the set of mons is changing, or another mon is not in
- * quorum.
- */
-function holdOf({ views, decision }: MonPlan, id: string): MonHold | undefined {
-  const map = views.filter((mon) => mon.isInMap);
-  if (decision?.type === "adopt") return { type: "endpointsLack" };
-  if (decision !== undefined && "id" in decision && decision.type !== "awaitReturn")
-    return { type: "monChanges", id: decision.id };
-  const [only] = views.filter((mon) => mon.isMember);
-  if (map.length <= 1 && only?.id === id) return undefined;
-  const missing = map.filter((mon) => mon.id !== id && !mon.isInQuorum);
-  if (map.length === 0) return { type: "silent" };
-  return missing.length === 0 ? undefined : { type: "missing", ids: missing.map((mon) => mon.id) };
 }

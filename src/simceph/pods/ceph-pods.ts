@@ -12,6 +12,7 @@ import { exitLogs } from "./exit-logs.ts";
 import { versionOfImage } from "./image-version.ts";
 import type { OsdMaker } from "./new-osd.ts";
 import { osdPlan } from "./osd-pod.ts";
+import { startWithPendingKey } from "./pending-key.ts";
 import { prepareDisks } from "./prepare-disks.ts";
 import type { SimDisks } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
@@ -90,6 +91,9 @@ export function cephPods({
         monAddress: ceph.monAddress,
       });
       if (failure !== undefined) return { type: "crash", ...failure };
+      const state = clusterOf(valueIn(view, pod, "rook-ceph-mon", "fsid") ?? "");
+      const abort = state && startWithPendingKey(state, pod, view);
+      if (abort !== undefined) return { type: "crash", ...abort };
     }
     switch (app) {
       case "rook-ceph-detect-version":

@@ -105,19 +105,21 @@ function daemonPod(
     location: placeInPod(container),
     monLocation: flag(container, "--set-crush-location"),
     hasKubelet,
-    keyring: () => {
-      const secrets = (pod.spec?.volumes ?? []).flatMap(({ secret }) => secret?.secretName ?? []);
-      return secretValue(
-        secrets.find((name) => name.endsWith("-keyring")),
-        "keyring",
-      );
-    },
+    keyring: () => keyringOfPod(view, pod),
     env: (name) => {
       const variable = container?.env?.find((candidate) => candidate.name === name);
       const from = variable?.valueFrom?.secretKeyRef;
       return from === undefined ? variable?.value : secretValue(from.name, from.key);
     },
   };
+}
+
+/** The text in the Secret of a Pod's keyring. */
+export function keyringOfPod(view: Pick<DaemonView, "secret">, pod: Pod): string | undefined {
+  const secrets = (pod.spec?.volumes ?? []).flatMap(({ secret }) => secret?.secretName ?? []);
+  const name = secrets.find((each) => each.endsWith("-keyring")) ?? "";
+  const data = view.secret(pod.metadata.namespace ?? "", name)?.data?.["keyring"];
+  return data === undefined ? undefined : Buffer.from(data, "base64").toString();
 }
 
 /** Whether a container runs `sleep` in the place of its daemon. */

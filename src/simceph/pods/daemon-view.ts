@@ -43,8 +43,12 @@ export interface DaemonsAndMounts extends DaemonView {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
 }
 
+const outlivingApps: readonly string[] = ["rook-ceph-mgr", "rook-ceph-mds"];
+
 /**
  * The daemons of a simulated Kubernetes: Pods on nodes with power whose addresses are still valid.
+ * Only a kubelet ends a process. So a mgr or an MDS outlives the forced deletion of its Pod, until
+ * its node has a kubelet again, loses power or is deleted.
  */
 export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
   const store = typedStore(kubeStore);
@@ -61,8 +65,23 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
     else pods.delete(pod.metadata.uid ?? "");
   };
   for (const pod of store.list(PodKind)) note(pod, true);
+  const isFrozen = (name = ""): boolean => {
+    const node = store.get(NodeKind, { name });
+    return node !== undefined && !hasPower(node) && isConnected(node);
+  };
+  /** The deleted Pods whose processes still run, by their UIDs. */
+  const orphans = new Map<string, Pod>();
+  const notePod = (pod: Pod, isDeleted: boolean): void => {
+    const { uid = "", labels } = pod.metadata;
+    const isOrphan =
+      isDeleted && outlivingApps.includes(labels?.["app"] ?? "") && isFrozen(pod.spec?.nodeName);
+    if (isOrphan) orphans.set(uid, pod);
+    else orphans.delete(uid);
+    note(pod, !isDeleted || isOrphan);
+  };
   kubeStore.subscribe((resource, { object, type }) => {
-    if (resource.kind === "Pod") note(object, type !== "deleted");
+    if (resource.kind === "Pod") notePod(object, type === "deleted");
+    if (resource.kind === "Node") for (const pod of orphans.values()) notePod(pod, true);
     if (resource.kind === "Node" || resource.kind === "Service") version += 1;
   });
   const runs = (pod: Pod): boolean => {

@@ -20,14 +20,15 @@ export function acceptsKey({ entities, monCiphers }: SimState, user: string, key
 }
 
 /**
- * As `acceptsKey`, for a client that connects. Ceph notices the first use of a pending key within
- * 5 s; here it does at once.
+ * As `acceptsKey`, for a client that connects. A mon notes a pending key as used before it checks
+ * the client's answer, so every login commits that key unless it has the present one. Ceph does so
+ * within 5 s; here it happens at once.
  */
 export function logIn(state: SimState, user: string, key: string): boolean {
-  if (!acceptsKey(state, user, key)) return false;
+  const isAccepted = acceptsKey(state, user, key);
   const entity = state.entities.get(user);
-  if (entity?.pendingKey === key) commitPendingKey(entity);
-  return true;
+  if (entity !== undefined && entity.key !== key) commitPendingKey(entity);
+  return isAccepted;
 }
 
 /**

@@ -1,10 +1,11 @@
-import { Secret } from "../../../library/kube/index.ts";
+import { keyOf, Secret, type Stored } from "../../../library/kube/index.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authCommitPending, authGet, authRotate } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { type ClusterIdentity, identityOf, recordEntries } from "../../daemons/identity.ts";
 import { type KeyRecord, recordOrRooks } from "../../daemons/keys/key-record.ts";
 import { isDue, nextKey, type Rotation } from "../../daemons/keys/key-rotation.ts";
+import { planIdentityKeys } from "../../daemons/keys/plan-identity.ts";
 import { base64 } from "../../text.ts";
 import type { Act } from "../for-steps/act.ts";
 import { names } from "../for-steps/names.ts";
@@ -14,8 +15,7 @@ import { explainRotation } from "./explain.ts";
 
 /**
  * Rotates the keys of `mon.` and of the admin if they are due, and returns the identity with them.
- * The admin's next key is valid before the Secret has it, and its old key until a client uses the
- * next one: so the operator can always reach Ceph.
+ * `planIdentityKeys` gives the order, in which the operator can always reach Ceph.
  */
 export async function rotateIdentity(
   world: World,
@@ -42,30 +42,54 @@ export async function rotateIdentity(
     throw new Error(explainRotation({ type: "identityGone" }));
   const { records, isAdminDue, isMonDue } = tasksOf(world, present, due);
   const { quorum_names: quorum, monmap } = world.ceph.status;
-  // a mon that misses the change cannot join the others
-  const isMonHeld = isMonDue && quorum.length < monmap.num_mons;
-  const next: ClusterIdentity = {
-    ...present,
-    ...records,
-    ...(isDone && { monKey: (await replacedMonKey(act, present, rotation)) ?? present.monKey }),
-    ...(isAdminDue && {
-      adminKey: await nextAdminKey(act, present, rotation),
-      adminRecord: rotation.record,
-    }),
-    ...(isMonDue &&
-      !isMonHeld && {
-        monKey: await nextMonKey(act, present, rotation),
-        monRecord: rotation.record,
-      }),
+  const { adminUser, adminKey } = present;
+  const replaced = await replacedMonKey(act, present, rotation);
+  const actions = planIdentityKeys({
+    isAdminDue,
+    isMonDue,
+    isAdminKeyPending: isAdminDue && (await authGet(act.ceph, adminUser))?.pending_key === adminKey,
+    isMonKeyReplaced: replaced !== undefined,
+    areAllMonsInQuorum: quorum.length >= monmap.num_mons,
+  });
+
+  let next: ClusterIdentity = { ...present, ...records };
+  let stored = secret;
+  const store = async (changed: Partial<ClusterIdentity>) => {
+    next = { ...next, ...changed };
+    stored = await writeIdentity(act, stored, next);
   };
-  const data = changedEntries(secret, next);
-  const { uid, resourceVersion } = secret.metadata;
-  if (Object.keys(data).length > 0)
-    await act.kube.mergePatch(Secret, place, { metadata: { uid, resourceVersion }, data });
+  const monRecord = isMonDue ? rotation.record : next.monRecord;
+  for (const action of actions) {
+    if (action === "storeMon") await store({ monKey: replaced ?? present.monKey, monRecord });
+    if (action === "commitAdmin") await authCommitPending(act.ceph, adminUser);
+    if (action === "rotateAdmin") {
+      const key = await nextKey(act.ceph, adminUser, rotation);
+      await store({ adminKey: key, adminRecord: rotation.record });
+    }
+    if (action === "rotateMon") {
+      const type = await allowKeyType(act.ceph, rotation.type ?? "aes");
+      await store({ monKey: await authRotate(act.ceph, "mon.", type), monRecord });
+    }
+  }
+  // the records that Rook has left in the status
+  if (actions.length === 0) await store({});
+  const isMonHeld = isMonKeyDue(due, next.monRecord);
   return {
     outcome: isMonHeld ? waiting("RotatingKeys", explainRotation({ type: "monsMissing" })) : done,
     found: next,
   };
+}
+
+/** Writes the keys and records that differ, unless the Secret has changed since it was read. */
+export async function writeIdentity(
+  { kube }: Pick<Act, "kube">,
+  secret: Stored<Secret>,
+  identity: ClusterIdentity,
+): Promise<Stored<Secret>> {
+  const data = changedEntries(secret, identity);
+  if (Object.keys(data).length === 0) return secret;
+  const { uid, resourceVersion } = secret.metadata;
+  return kube.mergePatch(Secret, keyOf(secret), { metadata: { uid, resourceVersion }, data });
 }
 
 function tasksOf({ cluster }: World, identity: ClusterIdentity, rotation: Rotation | undefined) {
@@ -90,33 +114,7 @@ export function isMonKeyDue(
   return rotation?.type !== undefined && isDue(rotation, record);
 }
 
-async function nextAdminKey(
-  { ceph }: Act,
-  { adminUser, adminKey }: ClusterIdentity,
-  rotation: Rotation,
-): Promise<string> {
-  // the mons take some seconds to notice that the key of the last rotation is in use
-  if ((await authGet(ceph, adminUser))?.pending_key === adminKey)
-    await authCommitPending(ceph, adminUser);
-  return nextKey(ceph, adminUser, rotation);
-}
-
-async function nextMonKey(
-  act: Act,
-  identity: ClusterIdentity,
-  rotation: Rotation,
-): Promise<string> {
-  const { type = "aes" } = rotation;
-  return (
-    (await replacedMonKey(act, identity, rotation)) ??
-    authRotate(act.ceph, "mon.", await allowKeyType(act.ceph, type))
-  );
-}
-
-/**
- * The key of `mon.` in Ceph if the Secret lacks it: a rotation was interrupted, or two operators
- * have both rotated it.
- */
+/** The key of `mon.` in Ceph, if the Secret lacks it. */
 async function replacedMonKey(
   { ceph }: Act,
   { monKey }: ClusterIdentity,

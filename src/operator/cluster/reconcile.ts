@@ -1,3 +1,4 @@
+import type { CephConnector } from "../ceph/ceph.ts";
 import type { ClusterIdentity } from "../daemons/identity.ts";
 import { checkClusterHealth } from "../reconciler/health/step.ts";
 import { isDone, type StepResult } from "../reconciler/pass/steps.ts";
@@ -22,10 +23,11 @@ import { protectIdentity } from "./identity/protection.ts";
 import { ensureIdentity } from "./identity/step.ts";
 import { ensureCiphers } from "./keys/ciphers.ts";
 import { checkGenerations, rotatePeerKey } from "./keys/generations.ts";
+import { tendMgrKeys } from "./keys/mgr-keys.ts";
 import { hasNextKeys } from "./keys/next-keys.ts";
+import { recoverAdminKey } from "./keys/recover-admin-key.ts";
 import { rotateIdentity } from "./keys/rotate-identity.ts";
 import { ensureKeyrings } from "./keys/step.ts";
-import { lockOutFormerMgrs } from "./mgr/former-mgrs.ts";
 import { ensureModules } from "./mgr/modules.ts";
 import { ensureMonitoring } from "./mgr/services.ts";
 import { ensureMgrs } from "./mgr/step.ts";
@@ -75,7 +77,7 @@ export interface ClusterFindings {
  */
 export async function reconcileCluster(
   { world, act }: Observed,
-  options: { readonly patienceMs: number },
+  options: { readonly patienceMs: number; readonly connector: CephConnector },
 ): Promise<ClusterFindings> {
   const { run, report, seen, results } = createClusterSteps(world, act, options);
 
@@ -88,6 +90,7 @@ export async function reconcileCluster(
   const unchecked = { identity: stored.found, versions: detected };
   const { found: versions } = await run("stored release", checkStoredRelease, unchecked);
   const rotation = versions?.rotation;
+  await run("admin key", recoverAdminKey, options.connector);
   const rotated = await run("identity keys", rotateIdentity, { identity: stored.found, rotation });
   const identity = rotated.found ?? stored.found;
   const keyrings = await run("keyrings", ensureKeyrings, { identity, versions });
@@ -117,8 +120,8 @@ export async function reconcileCluster(
   // Start the mgrs, which restart after the mons
   const monsAreDone = mayChange && isDone(rotated, protocols);
   await run("stuck pods", releaseClusterPods, plan.found?.plan.quorum?.map);
-  await run("former mgrs", lockOutFormerMgrs);
   const mgrs = await run("mgrs", ensureMgrs, { daemons, mons, monsAreDone });
+  await run("mgr keys", tendMgrKeys);
 
   // Start the OSDs, which restart after the mgrs
   const mgrsAreDone = monsAreDone && isDone(mgrs);

@@ -22,6 +22,7 @@ import { ObjectGoneError } from "../reconciler/pass/guarded.ts";
 import { recheck } from "../reconciler/pass/outcome.ts";
 import { combine, failed } from "../reconciler/pass/steps.ts";
 import { removeCsi } from "./csi/remove.ts";
+import { releaseClusterPods } from "./dead-nodes/stuck-pods.ts";
 import { askToDelete, deletion } from "./deletion/step.ts";
 import { reopenBudgets } from "./drain/reopen-budgets.ts";
 import {
@@ -42,6 +43,7 @@ import { createClusterSteps } from "./for-steps/steps.ts";
 import type { World } from "./for-steps/world.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
+import { tendMgrKeys } from "./keys/mgr-keys.ts";
 import { type Observed, observe } from "./observe.ts";
 import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
 import { reconcileExternal } from "./reconcile-external.ts";
@@ -179,10 +181,15 @@ async function work(
     ...(deletion === undefined ? {} : { deletion }),
     ...more,
   });
-  // the daemons run on while a spec is refused, and their nodes may be drained
+  // the daemons run on while a spec is refused, and their nodes may be drained or may fail
   const refuse = async (outcome: Outcome): Promise<ClusterFindings> => {
     const { run } = createClusterSteps(world, act, { patienceMs: deps.cephPatienceMs });
-    return stop(outcome, { steps: [{ outcome }, await run("disruption budgets", reopenBudgets)] });
+    const steps = [
+      await run("disruption budgets", reopenBudgets),
+      await run("stuck pods", releaseClusterPods, undefined),
+      await run("mgr keys", tendMgrKeys),
+    ];
+    return stop(outcome, { steps: [{ outcome }, ...steps] });
   };
   if (deletion?.state === "going") return stop(deletion.outcome, { steps: [deletion] });
   if (deletion?.state === "unknown") return stop(deletion.outcome);
@@ -222,6 +229,7 @@ async function work(
     return refuse(blocked("SpecNotSupported", stretchSpecLost));
   const findings = await reconcileCluster(observed, {
     patienceMs: deps.cephPatienceMs,
+    connector: deps.connector,
   });
   const steps = [
     ...unmetSteps,

@@ -1,6 +1,7 @@
 import {
   Deployment,
   isKubeError,
+  isOwnedBy,
   type KubeReader,
   missingRight,
   type Stored,
@@ -84,6 +85,11 @@ export interface ChildSteps<T extends ManagedObject, R extends string>
     act: Act,
     steps: HoldingSteps<R, Stored<T>>,
   ): Promise<OwnStatus<T>>;
+  /**
+   * Runs in the place of `reconcile` while the spec has problems, so it must not rely on the spec.
+   * The daemons run on meanwhile, and their nodes may fail.
+   */
+  keepServing?(world: ChildWorld<T>, act: Act, steps: Steps<R>): Promise<void>;
   /**
    * The names of the pools without which the object cannot serve its clients; `all` are the pools
    * in Ceph. The object is not Ready while one of them is full or inactive, so its kind needs
@@ -170,11 +176,16 @@ export async function workOnChild<T extends ManagedObject, R extends string>(
       ? letGo(holding)
       : stop(blocked("ClusterIsExternal", withoutDaemons(cluster)));
   const problems = isDeleting ? [] : problemsOf(kind, object);
-  if (problems.length > 0) return stop(blocked("InvalidSpec", sayProblems(problems)));
-  const tooMany = await refusalByCount(deps.kube, kind.kind, object);
+  const invalid = problems.length > 0 ? blocked("InvalidSpec", sayProblems(problems)) : undefined;
+  const hasDeployments = deployments.some((each) => isOwnedBy(each, object.metadata.uid));
+  if (invalid !== undefined && (kind.keepServing === undefined || !hasDeployments))
+    return stop(invalid);
+  const tooMany = invalid ? undefined : await refusalByCount(deps.kube, kind.kind, object);
   if (tooMany !== undefined) return stop(tooMany);
 
   const reached = await reachCeph(deps, cluster, signal);
+  if (reached.state === "unreachable" && invalid !== undefined)
+    return { ...stop(invalid), rechecks: [recheck.refusal] };
   if (reached.state === "unreachable")
     return stop(waiting("CephUnreachable", reached.message, reached.recheckAfterMs));
   const guard = guarded(kind.kind, object, deps, signal);
@@ -191,16 +202,27 @@ export async function workOnChild<T extends ManagedObject, R extends string>(
     daemonTypes: deps.daemonTypes,
     hostAccess: deps.hostAccess,
   };
+  const act = actOf(deps, world, {
+    kube: guard.kube,
+    ceph: guard.ceph(reached.connection),
+    signal,
+  });
+  if (invalid !== undefined) {
+    const patienceMs = deps.cephPatienceMs;
+    const runner = createCephStepRunner<R | CommonReason>(world, act, {
+      patienceMs,
+      needsCeph: true,
+    });
+    runner.report(invalid);
+    await kind.keepServing?.(world, act, runner);
+    // an invalid spec wakes no pass, and no watch reports what Ceph lists
+    return { ...combine(runner.results()), rechecks: [recheck.refusal] };
+  }
   const own = isExternal(cluster) ? { ...kind, ...kind.external } : kind;
   const forVolumes = () =>
     Promise.resolve([{ what: "PersistentVolume", count: volumes.length, names: volumes }]);
   const steps = volumes.length > 0 ? { ...own, dependents: forVolumes } : own;
-  return reconcileOrRemove(
-    steps,
-    holding,
-    world,
-    actOf(deps, world, { kube: guard.kube, ceph: guard.ceph(reached.connection), signal }),
-  );
+  return reconcileOrRemove(steps, holding, world, act);
 }
 
 const going = { state: "going" } as const;

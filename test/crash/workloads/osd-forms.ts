@@ -17,7 +17,7 @@ import { type CrashWorld, clusterKey } from "../crash-world.ts";
 import { smallCluster } from "../small-cluster.ts";
 import { editObject, removeObject, setClusterSpec, withMetadata } from "../user-acts.ts";
 import { removeCluster, type Workload } from "../workload.ts";
-import { bothRotate, daemonCommits } from "./rotation.ts";
+import { bothRotate } from "./rotation.ts";
 
 const { namespace } = clusterKey;
 
@@ -95,7 +95,6 @@ export const osdFormWorkloads: readonly Workload[] = [
     nodes: 1,
     disks: () => "sdb nvme0n1",
     mayDiffer: bothRotate,
-    mayLack: daemonCommits,
     underFaults: {
       only: [
         "write:kill",

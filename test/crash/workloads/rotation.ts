@@ -16,7 +16,7 @@ import {
   removeObject,
   setClusterSpec,
 } from "../user-acts.ts";
-import { type MayDiffer, type MayLack, notReady, type Workload } from "../workload.ts";
+import { type MayDiffer, notReady, type Workload } from "../workload.ts";
 
 const generation = (keyGeneration: number) =>
   ({ keyRotationPolicy: "KeyGeneration", keyGeneration }) as const;
@@ -74,12 +74,6 @@ export const bothRotate: MayDiffer = {
   why: "Ceph has no conditional command, so two operators without a leader may both replace the key that they have just read",
 };
 
-/** What a fault may leave to the daemon in a rotation. */
-export const daemonCommits: MayLack = {
-  what: /^ceph auth commit-pending entity=(mgr|mds)\./,
-  why: "if the pass ends between the Deployment and this command, the daemon commits its key by using it; that no key remains pending is in what is wanted",
-};
-
 const rotateClient = (name: string, removeSecret: boolean): Workload => ({
   name,
   nodes: 1,
@@ -105,7 +99,6 @@ export const rotationWorkloads: readonly Workload[] = [
     nodes: 1,
     exportersSince: 20,
     mayDiffer: bothRotate,
-    mayLack: daemonCommits,
     underFaults: {
       only: [
         "write:kill",
@@ -129,7 +122,6 @@ export const rotationWorkloads: readonly Workload[] = [
   },
   {
     name: "rotation-with-an-image-on-three-nodes",
-    mayLack: daemonCommits,
     underFaults: {
       only: ["write:kill", "write:pause"],
       why: "rotation-of-daemons and the updates of the image run its parts under more faults",
@@ -140,7 +132,6 @@ export const rotationWorkloads: readonly Workload[] = [
   },
   {
     name: "rotation-after-an-update-from-reef",
-    mayLack: daemonCommits,
     underFaults: {
       only: ["write:pause", "command:kill", "command:timeOutBefore"],
       why: "only the commands for the ciphers differ from rotation-of-daemons",

@@ -3,6 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { makeCephxKey } from "../../../src/operator/ceph/cephx-key.ts";
 import { confMistakeOf } from "../../../src/operator/ceph/conf-mistake.ts";
 import monScript from "../../../src/operator/cluster/mon/pod/mon.sh";
+import awaitCommitScript from "../../../src/operator/daemons/keys/await-commit.sh";
 import { storedValues } from "../../contract/stored-values.ts";
 import { generatedConfs, readableConfs, unreadableConfs } from "../../support/conf-samples.ts";
 import { run } from "../support/run.ts";
@@ -63,6 +64,22 @@ bash -c "$1" mon --id=z --setuser=ceph --setgroup=ceph >&2
 ceph --connect-timeout=30 fsid
 `;
 
+/** Runs a Pod's script ($1) with a daemon's present and pending key, and prints which keys Ceph then has. */
+const awaitCommits = `
+mkdir -p /etc/ceph/keyring-store
+export ROOK_CEPH_MON_HOST=$(ceph-conf mon_host)
+for type in mgr mds; do
+  export KEY_OWNER=$type.z
+  present=$(ceph auth get-or-create-key $KEY_OWNER mon "allow profile $type")
+  pending=$(ceph auth get-or-create-pending $KEY_OWNER -f json | jq -r '.[0].pending_key')
+  for key in "$present" "$pending"; do
+    printf '[%s]\\nkey = %s\\n' $KEY_OWNER "$key" >/etc/ceph/keyring-store/keyring
+    bash -c "$1"
+    ceph auth get $KEY_OWNER -f json | jq -r --arg key "$key" '.[0] | "\\(.entity) \\(.key == $key) \\(has("pending_key"))"'
+  done
+done
+`;
+
 describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
   const beside = (...command: string[]) =>
     run(join(top, "test/cluster/ceph-alone"), [suite, ...command], { seconds: 180 });
@@ -99,6 +116,14 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
     expect(Math.min(read.length, refused.length)).toBeGreaterThan(5_000);
   }, 960_000);
 
+  test("commits a pending key while a Pod's script waits, but only if the Pod has that key", async () => {
+    const said = await beside("bash", "-c", awaitCommits, "start", awaitCommitScript);
+
+    expect(said.trim().split("\n")).toEqual(
+      ["mgr.z", "mds.z"].flatMap((user) => [`${user} true true`, `${user} true false`]),
+    );
+  });
+
   test("lets the admin of a new cluster in with an aes key", async () => {
     const key = makeCephxKey({
       type: "aes",
@@ -111,7 +136,7 @@ describe.each(["sid", "trixie"])("the Ceph of Debian %s", (suite) => {
 });
 
 /**
- * Replaces the key of a mgr and an MDS, in the operator's order and then without the commit. Prints
+ * Replaces the key of a mgr and an MDS, with a commit before the start and then without one. Prints
  * whether each new process could read the mons' keys for tickets at its first attempt.
  */
 const restartWithNextKeys = `
@@ -144,7 +169,7 @@ for type in mgr mds; do
 done
 `;
 
-test("a mgr and an MDS of Ceph 20 start cleanly only if their next keys are committed while the old processes end", async () => {
+test("a mgr and an MDS of Ceph 20 start cleanly only if their next keys are committed before", async () => {
   const said = await run(
     join(top, "test/cluster/ceph-alone"),
     ["sid", "bash", "-c", restartWithNextKeys],

@@ -201,6 +201,40 @@ describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
     300_000,
   );
 
+  test("has a silent kubelet, and its MDS's Pod is deleted by force: CephFS is served again", async () => {
+    await moveToVictim("mds");
+    await expectWhole();
+    const pod = `pod/${(await podsOf("mds"))[0]?.metadata.name}`;
+    const readKey = () => ceph<{ key: string }>("auth", "get-key", "mds.myfs-a");
+    const before = { ...(await readMaps()), ...(await readKey()) };
+
+    await testCluster.setPart(3, "kubelet", "break");
+    try {
+      const began = Date.now();
+      await kubectl(["cordon", victim]);
+      await kubectl(["delete", "-n", namespace, pod, "--force", "--grace-period=0"]);
+      await eventually("two MDSs displace each other", async () =>
+        expect((await readMaps()).mdsEpoch).toBeGreaterThan(before.mdsEpoch + 10),
+      );
+      const isServedAgain = async () => {
+        expect((await readKey()).key).not.toBe(before.key);
+        expect((await readMaps()).mdss).toEqual(["up:active"]);
+      };
+      await eventually("the successor serves with a new key", isServedAgain, { seconds: 180 });
+      process.stdout.write(
+        `CephFS is served ${(Date.now() - began) / 1000} s after the deletion\n`,
+      );
+
+      await rest(10_000);
+      const { mdsEpoch } = await readMaps();
+      await rest(30_000);
+      expect(await readMaps()).toMatchObject({ mdsEpoch, mdss: ["up:active"] });
+    } finally {
+      await testCluster.setPart(3, "kubelet", "repair");
+      await kubectl(["uncordon", victim]);
+    }
+  }, 900_000);
+
   test.each([
     ["a stopped containerd", "containerd", "active"],
     ["a frozen kubelet", "kubelet", "active"],

@@ -1,12 +1,64 @@
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
-import type { Pod } from "../../../src/library/kube/index.ts";
+import type { Deployment, Pod, Secret } from "../../../src/library/kube/index.ts";
+import type { AuthEntry } from "../../../src/operator/ceph/commands/auth.ts";
+import { isServing } from "../../../src/operator/daemons/daemon-state.ts";
+import { identityOf } from "../../../src/operator/daemons/identity.ts";
+import { keyIdOf, recordIn } from "../../../src/operator/daemons/keys/key-record.ts";
+import { keyIn } from "../../../src/operator/daemons/keys/key-rotation.ts";
 import { cephCluster, clusterName, waitForReady } from "../support/ceph-cluster.ts";
 import { eventually } from "../support/eventually.ts";
-import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
+import { killOperator } from "../support/faults.ts";
+import { applyObjects, execInPod, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
 
 const minutes = 60_000;
+
+async function requestGeneration(keyGeneration: number): Promise<void> {
+  const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration };
+  const patch = JSON.stringify({ spec: { security: { cephx: { daemon } } } });
+  const cluster = `cephcluster/${clusterName}`;
+  await kubectl(["patch", "-n", namespace, cluster, "--type=merge", "-p", patch]);
+}
+
+const readSecret = (name: string) => getObject<Secret>(namespace, "secret", name);
+const readIdentity = async () => identityOf(await readSecret("rook-ceph-mon"));
+
+/** Runs `ceph` as the admin with this key. A toolbox would get a new key only after a minute. */
+function cephWithKey(key: string, ...command: string[]): Promise<string> {
+  const script =
+    'CEPH_ARGS= ceph --conf=/dev/null --connect-timeout=10 -m "$ROOK_CEPH_MON_HOST" -n client.admin --key="$0" --format=json "$@"';
+  return execInPod(namespace, "deploy/rook-ceph-mon-a", ["bash", "-c", script, key, ...command]);
+}
+
+const daemons = [
+  ["mgr.a", "rook-ceph-mgr-a"],
+  ["mds.myfs-a", "rook-ceph-mds-myfs-a"],
+] as const;
+
+/** Waits until the mgr and the MDS run with this generation, and Ceph has only their Secrets' keys. */
+async function waitForGeneration(generation: number): Promise<void> {
+  const attempt = async () => {
+    const identity = await readIdentity();
+    expect([identity?.adminRecord, identity?.monRecord]).toMatchObject([
+      { keyGeneration: generation },
+      { keyGeneration: generation },
+    ]);
+    for (const [user, name] of daemons) {
+      const deployment = await getObject<Deployment>(namespace, "deployment", name);
+      expect([keyIdOf(deployment)?.generation, isServing(deployment)]).toEqual([generation, true]);
+      const answer = await cephWithKey(identity?.adminKey ?? "", "auth", "get", user);
+      const [entry] = JSON.parse(answer) as AuthEntry[];
+      const inSecret = keyIn(await readSecret(`${name}-keyring`), user);
+      expect([entry?.key, entry?.pending_key]).toEqual([inSecret, undefined]);
+    }
+  };
+  await eventually(`all keys have generation ${generation}`, attempt, {
+    seconds: 300,
+    everyMs: 3000,
+  });
+  await waitForReady();
+}
 
 beforeAll(async () => {
   await testCluster.up(1);
@@ -45,19 +97,7 @@ afterAll(() => testCluster.down());
 test(
   "a mgr and an MDS that restart with their next keys read the mons' keys for tickets at once",
   async () => {
-    const spec = {
-      security: { cephx: { daemon: { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } } },
-    };
-    await kubectl([
-      "patch",
-      "-n",
-      namespace,
-      "cephcluster",
-      clusterName,
-      "--type=merge",
-      "-p",
-      JSON.stringify({ spec }),
-    ]);
+    await requestGeneration(2);
     const pods = await eventually(
       "the mgr and the MDS are ready with their next keys",
       async () => {
@@ -85,4 +125,55 @@ test(
     }
   },
   6 * minutes,
+);
+
+test(
+  "a rotation ends although the operator is killed at each new key",
+  async () => {
+    await waitForGeneration(2);
+    const records = [
+      async () => (await readIdentity())?.adminRecord,
+      ...daemons.map(
+        ([, name]) =>
+          async () =>
+            recordIn(await readSecret(`${name}-keyring`)),
+      ),
+    ];
+
+    await requestGeneration(3);
+    for (const readRecord of records) {
+      await eventually(
+        "a Secret has its next key",
+        async () => expect(await readRecord()).toMatchObject({ keyGeneration: 3 }),
+        { seconds: 300, everyMs: 100 },
+      );
+      await killOperator();
+    }
+
+    await waitForGeneration(3);
+    const pods = await listObjects<Pod>(namespace, "pods", "ceph_daemon_type in (mgr,mds)");
+    expect(pods.map(({ status }) => status?.containerStatuses?.[0]?.restartCount)).toEqual([0, 0]);
+  },
+  15 * minutes,
+);
+
+test(
+  "a rotation ends although a failed login commits an admin key that the Secret lacks",
+  async () => {
+    const key = (await readIdentity())?.adminKey ?? "";
+    const wrongKey = (await readIdentity())?.monKey ?? "";
+    await operator.scale(0);
+    await requestGeneration(4);
+    // the operator's first command, after which it is killed
+    await cephWithKey(key, "auth", "get-or-create-pending", "client.admin");
+    await expect(cephWithKey(wrongKey, "fsid")).rejects.toThrow();
+    await eventually("Ceph refuses the Secret's key", () =>
+      expect(cephWithKey(key, "fsid")).rejects.toThrow(/permission denied/i),
+    );
+
+    await operator.scale(1);
+
+    await waitForGeneration(4);
+  },
+  8 * minutes,
 );

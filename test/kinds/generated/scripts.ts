@@ -12,6 +12,7 @@ import osdSh from "../../../src/operator/cluster/osd/osd.sh";
 import placedDeviceSh from "../../../src/operator/cluster/osd/placed-device.sh";
 import restAfterFlappingSh from "../../../src/operator/cluster/osd/rest-after-flapping.sh";
 import versionSh from "../../../src/operator/cluster/version/version.sh";
+import awaitCommitSh from "../../../src/operator/daemons/keys/await-commit.sh";
 import adminSocketPy from "../../../src/operator/daemons/pod/admin-socket.py";
 import awaitStartPy from "../../../src/operator/daemons/pod/await-start.py";
 import mirrorSh from "../../../src/operator/daemons/pod/mirror.sh";
@@ -35,6 +36,7 @@ export const scripts = {
   "placed-device.sh": placedDeviceSh,
   "rest-after-flapping.sh": restAfterFlappingSh,
   "version.sh": versionSh,
+  "await-commit.sh": awaitCommitSh,
   "admin-socket.py": adminSocketPy,
   "await-start.py": awaitStartPy,
   "mirror.sh": mirrorSh,

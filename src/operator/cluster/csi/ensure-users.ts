@@ -13,7 +13,7 @@ import {
 } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
-import { explainObstacle } from "../../daemons/keys/explain-rotation.ts";
+import { explainObstacle } from "../../daemons/keys/explain.ts";
 import { keySupport } from "../../daemons/keys/key-rotation.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";

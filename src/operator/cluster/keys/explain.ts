@@ -1,5 +1,5 @@
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
-import { explainObstacle } from "../../daemons/keys/explain-rotation.ts";
+import { explainObstacle } from "../../daemons/keys/explain.ts";
 import type { RotationObstacle } from "../../daemons/keys/key-rotation.ts";
 import { counted, plural, sayObjects } from "../../text.ts";
 import { names } from "../for-steps/names.ts";
@@ -31,6 +31,7 @@ export function explainKeys({ type, secrets }: KeysFact): string {
 export type RotationFact =
   | { readonly type: "identityGone" }
   | { readonly type: "monsMissing" }
+  | { readonly type: "adminKeyRecovered" }
   /** `field` is below `security.cephx`. */
   | { readonly type: "held"; readonly field: string; readonly obstacle: RotationObstacle }
   /** `group` is an entry of `status.cephx`. */
@@ -47,6 +48,8 @@ export function explainRotation(fact: RotationFact): string {
       return `Secret ${names.identity} was just deleted or emptied`;
     case "monsMissing":
       return "The operator rotates the key of the mons once all of them are in quorum";
+    case "adminKeyRecovered":
+      return `An interrupted rotation left an invalid admin key in Secret ${names.identity}; the operator has restored the key from Ceph, and continues the rotation`;
     case "held":
       return explainObstacle(`security.cephx.${fact.field}`, fact.obstacle);
     case "left":

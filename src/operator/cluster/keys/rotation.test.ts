@@ -1,5 +1,6 @@
 import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
+import { runFor } from "../../../../test/support/go-back.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
 import {
   CustomResourceDefinition,
@@ -9,7 +10,7 @@ import {
   Pod,
   Secret,
 } from "../../../library/kube/index.ts";
-import { typedStore } from "../../../library/simkube/controllers/sim-kinds.ts";
+import { logIn } from "../../../simceph/state/sim-keys.ts";
 import { CephBlockPool } from "../../api/ceph-block-pool/ceph-block-pool.ts";
 import { CephClient } from "../../api/ceph-client/ceph-client.ts";
 import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
@@ -21,8 +22,6 @@ import { CephRBDMirror } from "../../api/ceph-rbd-mirror/ceph-rbd-mirror.ts";
 import { CephError } from "../../ceph/ceph-error.ts";
 import { cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authGetOrCreate, authPendingKey, authRotate } from "../../ceph/commands/auth.ts";
-import { keyIdAnnotation } from "../../daemons/keys/key-record.ts";
-import { commitBeforeStart } from "../../daemons/keys/key-rotation.ts";
 
 const namespace = "rook-ceph";
 const cluster = { namespace, name: "rook-ceph" };
@@ -126,66 +125,41 @@ describe("keys of daemons", () => {
   test.each([
     ["mgr.a", "rook-ceph-mgr-a"],
     ["mds.myfs-a", "rook-ceph-mds-myfs-a"],
-  ])(
-    "are committed as soon as the Deployment of %s changes: with a pending key it may abort",
-    async (user, name) => {
-      const world = await start("20.2.4");
-      const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
-      const spec = { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } };
-      const metadata = { namespace, name: "myfs" };
-      await world.kube.create(CephFilesystem, {
-        apiVersion: "ceph.rook.io/v1",
-        kind: "CephFilesystem",
-        metadata,
-        spec,
-      });
-      await world.settle();
-      const seen: object[] = [];
-      world.ceph.intercept(({ prefix, entity }, when) => {
-        if (prefix !== "auth commit-pending" || entity !== user || when !== "before") return;
-        const store = typedStore(world.sim.store);
-        const deployment = store
-          .list(Deployment, namespace)
-          .find((each) => each.metadata.name === name);
-        const key = deployment?.spec?.template.metadata?.annotations?.[keyIdAnnotation];
-        const newPods = store
-          .list(Pod, namespace)
-          .filter((each) => each.metadata.annotations?.[keyIdAnnotation] === key);
-        seen.push({ key, newPods: newPods.length });
-      });
-      await change(world, rotation);
+  ])("need no operator once the Deployment has changed: %s does not abort", async (user, name) => {
+    const world = await start("20.2.4");
+    const pool = { replicated: { size: 1, requireSafeReplicaSize: false } };
+    await world.kube.create(CephFilesystem, {
+      apiVersion: "ceph.rook.io/v1",
+      kind: "CephFilesystem",
+      metadata: { namespace, name: "myfs" },
+      spec: { metadataPool: pool, dataPools: [pool], metadataServer: { activeCount: 1 } },
+    });
+    await world.settle();
+    const before = keys(world).get(user);
+    // as if the operator were killed after each change of a Deployment
+    world.ceph.intercept(({ prefix, entity }, when) => {
+      if (prefix === "auth commit-pending" && entity === user && when === "before")
+        throw new CephError("timedOut", prefix, "no answer");
+    });
 
-      expect(seen).toEqual([{ key: `${name}-keyring/2`, newPods: 0 }]);
-    },
-  );
+    await change(world, rotation);
 
-  test("of a mgr stay valid while its Secret lacks the next one, or its Deployment is paused", async () => {
+    const pods = await world.kube.list(Pod, { namespace });
+    const pod = pods.find(({ metadata }) => metadata.name.startsWith(name));
+    expect(pod?.status?.containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
+    expect(keys(world).get(user)).not.toBe(before);
+  });
+
+  test("of a mgr that is scaled to 0 are committed without a Pod", async () => {
     const world = await start("20.2.4");
     const before = keys(world).get("mgr.a");
-    const ceph = world.ceph.admin();
-    const key = await authPendingKey(ceph, "mgr.a");
-    const found = await world.kube.get(Deployment, { namespace, name: "rook-ceph-mgr-a" });
-    const template = {
-      metadata: { annotations: { [keyIdAnnotation]: "rook-ceph-mgr-a-keyring/2" } },
-    };
-    const commit = (paused: boolean) => {
-      const applied = {
-        apiVersion: "apps/v1",
-        kind: "Deployment",
-        metadata: { namespace },
-        spec: { selector: {}, template, paused },
-      };
-      return commitBeforeStart({ live: world.kube, ceph }, "mgr.a", { found, applied });
-    };
+    const mgr = { namespace, name: "rook-ceph-mgr-a" };
+    await world.kube.mergePatch(Deployment, mgr, { spec: { replicas: 0 } });
+    await world.kube.mergePatch(CephCluster, cluster, { spec: rotation });
 
-    // the Secret lacks the pending key
-    await commit(false);
-    const data = { keyring: btoa(`[mgr.a]\nkey = ${key}\n`) };
-    await world.kube.mergePatch(Secret, { namespace, name: "rook-ceph-mgr-a-keyring" }, { data });
-    await commit(true);
-    expect(keys(world).get("mgr.a")).toBe(before);
-    await commit(false);
-    expect(keys(world).get("mgr.a")).toBe(key);
+    await runFor(world, 60, 5);
+
+    expect(keys(world).get("mgr.a")).not.toBe(before);
   });
 
   test("restart no daemon when the policy is disabled after a rotation", async () => {
@@ -366,6 +340,32 @@ test("a status that is ahead of an interrupted rotation does not pass for Rook's
   );
   await change(world, rotation);
   expect(keys(world).get("mgr.a")).toBe(pending);
+});
+
+describe("an admin key that Ceph refuses", () => {
+  /** As if the operator were killed after its first command, and an outdated script tried to log in. */
+  async function loseAdminKey(spec: CephClusterSpec): Promise<TestWorld> {
+    const world = await start("20.2.4");
+    await world.kube.mergePatch(CephCluster, cluster, { spec });
+    await authPendingKey(world.ceph.admin(), "client.admin");
+    const state = world.ceph.state();
+    expect(state && logIn(state, "client.admin", "outdated")).toBe(false);
+    await runFor(world, 120, 5);
+    return world;
+  }
+
+  test("is read from Ceph if a failed login has ended it during its rotation", async () => {
+    const world = await loseAdminKey(rotation);
+
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+    expect((await world.cluster()).status?.cephx?.admin?.keyGeneration).toBe(2);
+  });
+
+  test("is left to a user if no rotation is due", async () => {
+    const world = await loseAdminKey({ security: { cephx: { daemon: generation(1) } } });
+
+    expect(await world.condition("Ready")).toMatchObject({ reason: "CephUnreachable" });
+  });
 });
 
 test("the Secret gets the mons' key that a second operator has rotated once more", async () => {

@@ -3,7 +3,6 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { mgrMetadata, mgrStat, sinceMgrChange } from "../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
-import { commitBeforeStart } from "../../daemons/keys/key-rotation.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { named } from "../../daemons/lookups.ts";
 import { isReady, isSettled, newestRunning, runningSince } from "../../daemons/pod/pods.ts";
@@ -82,8 +81,6 @@ export async function ensureMgrs(
       serves: (daemon) =>
         available &&
         (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
-      afterChange: (daemon, change) =>
-        world.ceph === undefined ? Promise.resolve() : commitBeforeStart(act, daemon, change),
       mayStop: async () => {
         if (count === 1 || context.spec.upgrade.skipChecks) return undefined;
         return (await hasStandby(world, act, { active, standbys })) ? undefined : "noStandby";

@@ -4,10 +4,10 @@
 
 import type { Deployment, Node, Pod, Stored } from "../../../library/kube/index.ts";
 import { keyCreatedAt } from "../../ceph/cephx-key.ts";
-import type { AuthEntry } from "../../ceph/commands/auth.ts";
 import { named, selectedBy } from "../lookups.ts";
 import { hasEnded, presentPods, runningSince } from "../pod/pods.ts";
 import { isNodeReady } from "../pod/schedulable-nodes.ts";
+import { hasOwner } from "../pod/stuck-pods.ts";
 
 /** The annotation of a Pod's template with which `kubectl rollout restart` replaces the Pod. */
 export const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
@@ -26,14 +26,8 @@ export function rivalsOf(
   deployment: Stored<Deployment>,
   { pods, nodes }: { readonly pods: readonly Stored<Pod>[]; readonly nodes: readonly Node[] },
 ): Rivals | undefined {
-  const nodeOf = (pod: Pod) => named(nodes, pod.spec?.nodeName);
-  const former = selectedBy(pods, deployment).filter(
-    (pod) =>
-      pod.metadata.deletionTimestamp !== undefined &&
-      !hasEnded(pod) &&
-      nodeOf(pod).some((node) => !isNodeReady(node)),
-  );
-  const successor = presentPods(pods, deployment).find((pod) => nodeOf(pod).some(isNodeReady));
+  const former = selectedBy(pods, deployment).filter((pod) => isLeftBehind(pod, nodes));
+  const successor = presentPods(pods, deployment).find((pod) => isOnReadyNode(pod, nodes));
   if (former.length === 0 || successor === undefined) return undefined;
   return { deployment, former, successor };
 }
@@ -43,49 +37,91 @@ export function restartTimeFor(key: string): string {
   return new Date(keyCreatedAt(key)).toISOString();
 }
 
-/** Milliseconds in which a new process reports to the mons, and so replaces a dead one. */
-const reportsWithinMs = 10_000;
+/** The Pods of a mgr or an MDS, and the process that the mons list under its name. */
+export interface Processes {
+  /** All that its Deployment selects. */
+  readonly pods: readonly Pod[];
+  readonly nodes: readonly Node[];
+  /**
+   * Undefined if the mons list none. `podName` is undefined for a process outside Kubernetes, and
+   * `pod` if no Pod of the namespace has that name.
+   */
+  readonly listed:
+    | { readonly podName: string | undefined; readonly pod: Pod | undefined }
+    | undefined;
+  /** The mons' last election, in milliseconds since 1970. */
+  readonly quorumSince: number;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+}
+
+/** A listed process that no kubelet will end. `pod` is undefined after a forced deletion. */
+export interface FormerProcess {
+  readonly podName: string;
+  readonly pod: Pod | undefined;
+}
+
+/** The listed process, if its Pod is gone, or is deleted on a node that is not Ready. */
+export function findFormer({ listed, nodes }: Processes): FormerProcess | undefined {
+  if (listed?.podName === undefined) return undefined;
+  const { podName, pod } = listed;
+  return pod === undefined || isLeftBehind(pod, nodes) ? { podName, pod } : undefined;
+}
+
+/** The Pod that Kubernetes runs for the daemon on a Ready node. A user's own Pod has no owner. */
+export function findSuccessor({ pods, nodes }: Pick<Processes, "pods" | "nodes">): Pod | undefined {
+  return pods.find(
+    (pod) =>
+      pod.metadata.deletionTimestamp === undefined &&
+      !hasEnded(pod) &&
+      hasOwner(pod) &&
+      isOnReadyNode(pod, nodes),
+  );
+}
+
+/**
+ * Milliseconds for which the successor has been able to report to the mons; undefined while it does
+ * not run. Without a quorum, the mons hear no report and drop no dead process.
+ */
+export function measureSuccessorTime(processes: Processes): number | undefined {
+  const successor = findSuccessor(processes);
+  const startedAt = successor && runningSince(successor);
+  if (startedAt === undefined) return undefined;
+  return processes.now - Math.max(startedAt, processes.quorumSince);
+}
 
 /** Milliseconds after the successor's start in which the operator looks closely for a fight. */
-const watchedMs = 120_000;
+export const watchedMs = 120_000;
 
 /** The age of the successor's Pod from which a start of its container renews that time no more. */
 const watchedPodAgeMs = 600_000;
 
 /**
- * - `newKey`: give the daemon a pending key, and restart the successor with it. The former process
- *   keeps a valid key, in case the successor does not come back.
- * - `commit`: the mons list the new successor, so the previous key may end. Ceph also ends it
- *   by itself, soon after the first login with the pending key.
- * - `endSession`: the former process has an invalid key, but still has its session.
- * - `watch`: the mons list the two in turns, so one look does not show that only one runs.
+ * Whether the next look should come soon. The mons list two processes in turns, so one look does
+ * not show that only one runs.
  */
-export type FightRemedy = "newKey" | "commit" | "endSession" | "watch";
+export function needsCloseWatch(processes: Processes): boolean {
+  const { pods, nodes, now } = processes;
+  const successor = findSuccessor(processes);
+  const timeMs = measureSuccessorTime(processes);
+  if (successor === undefined || timeMs === undefined || timeMs >= watchedMs) return false;
+  if (now - Date.parse(successor.status?.startTime ?? "") >= watchedPodAgeMs) return false;
+  return (
+    findFormer(processes) !== undefined ||
+    pods.some((pod) => isLeftBehind(pod, nodes)) ||
+    successor.metadata.annotations?.[restartAnnotation] !== undefined
+  );
+}
 
-/** `listedPod` is the Pod of the process that the mons list. Undefined if nothing is to do. */
-export function decideRemedy(
-  { former, successor }: Rivals,
-  {
-    user,
-    listedPod,
-    now,
-  }: { readonly user: AuthEntry; readonly listedPod: string | undefined; readonly now: number },
-): FightRemedy | undefined {
-  const restartTime = restartTimeFor(user.pending_key ?? user.key);
-  const hasNewestKey = ({ metadata }: Pod) =>
-    metadata.annotations?.[restartAnnotation] === restartTime;
-  const hasOwnKey = hasNewestKey(successor) && !former.some(hasNewestKey);
-  const isPending = user.pending_key !== undefined;
-  if (hasOwnKey && isPending && listedPod === successor.metadata.name) return "commit";
+function isOnReadyNode(pod: Pod, nodes: readonly Node[]): boolean {
+  return named(nodes, pod.spec?.nodeName).some(isNodeReady);
+}
 
-  const startedAt = runningSince(successor);
-  if (startedAt === undefined) return undefined;
-  const podAgeMs = now - Date.parse(successor.status?.startTime ?? "");
-  const isWatched = now - startedAt < watchedMs && podAgeMs < watchedPodAgeMs;
-  const formerRuns =
-    now - startedAt >= reportsWithinMs &&
-    former.some(({ metadata }) => metadata.name === listedPod);
-  if (formerRuns && !hasOwnKey) return "newKey";
-  if (!isWatched) return undefined;
-  return formerRuns && !isPending ? "endSession" : "watch";
+/** Whether the Pod is deleted, and its node is not Ready. */
+function isLeftBehind(pod: Pod, nodes: readonly Node[]): boolean {
+  return (
+    pod.metadata.deletionTimestamp !== undefined &&
+    !hasEnded(pod) &&
+    named(nodes, pod.spec?.nodeName).some((node) => !isNodeReady(node))
+  );
 }

@@ -1,26 +1,15 @@
-import {
-  type Deployment,
-  type KubeReader,
-  namespaceOf,
-  Secret,
-} from "../../../library/kube/index.ts";
+import { type Deployment, type KubeReader, Secret } from "../../../library/kube/index.ts";
 import type { KeySettings } from "../../api/shared/key-settings.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { formatCephVersion, knowsAes256k, rotatesKeys } from "../../ceph/ceph-version.ts";
 import type { CephxKeyType } from "../../ceph/cephx-key.ts";
-import {
-  type AuthEntry,
-  authCommitPending,
-  authGet,
-  authPendingKey,
-} from "../../ceph/commands/auth.ts";
+import { type AuthEntry, authCommitPending, authPendingKey } from "../../ceph/commands/auth.ts";
 import { readCiphers, setCipher } from "../../ceph/commands/ciphers.ts";
 import type { CephVersions } from "../../ceph/commands/cluster.ts";
 import { versionsOf } from "../../ceph/daemons-at-version.ts";
 import { parseKeyring } from "../../ceph/keyring.ts";
 import type { VersionPlan } from "../image/plan-versions.ts";
-import { hasOnlyNewPods } from "../pod/pods.ts";
-import type { DeploymentChange } from "../rollout/roll-out.ts";
+import { decideKey } from "./decide.ts";
 import {
   generationOf,
   type KeyRecord,
@@ -189,66 +178,38 @@ export async function currentKey(
     readonly live: Pick<KubeReader, "get">;
     readonly ceph: Ceph;
   },
-  { entity, key, pending_key: pending }: AuthEntry,
+  user: AuthEntry,
   place: { readonly namespace: string; readonly name: string },
   given: RotationFacts,
 ): Promise<CurrentKey> {
+  const { entity, key, pending_key: pending } = user;
   // Rook creates no pending keys, so the status is then this operator's own
   const facts = pending === undefined ? given : { ...given, inStatus: undefined };
-  const { settings, rotation, deployments } = facts;
-  // a successor gets a pending key without a rotation; see former-process.ts
-  const isHandedOut =
-    pending !== undefined && keyIn(await live.get(Secret, place), entity) === pending;
-  const inSecret = isHandedOut ? pending : key;
-  if (settings.generation === 0) return { key: inSecret, record: undefined };
+  const { rotation, deployments } = facts;
+  const readSecret = (secret: Secret | undefined) => ({
+    key: keyIn(secret, entity),
+    record: facts.settings.generation === 0 ? undefined : recordFor(place.name, secret, facts),
+  });
   const cached = await kube.get(Secret, place);
-  const assumed = recordFor(place.name, cached, facts);
-  const isTurn = isDue(rotation, assumed) && (await facts.isTurn());
-  const isUnchanged =
+  const assumed = readSecret(cached);
+  const isTurn = isDue(rotation, assumed.record) && (await facts.isTurn());
+  const isAtRest =
+    pending === undefined &&
     !isTurn &&
-    keyIn(cached, entity) === key &&
-    assumed?.keyGeneration === recordIn(cached)?.keyGeneration;
+    (facts.settings.generation === 0 ||
+      (assumed.key === key && assumed.record?.keyGeneration === recordIn(cached)?.keyGeneration));
   // an outdated Secret would rotate the key twice, or undo its rotation
-  const secret = isUnchanged ? cached : await live.get(Secret, place);
-  const record = recordFor(place.name, secret, facts);
+  const secret = isAtRest ? assumed : readSecret(await live.get(Secret, place));
+  const { record } = secret;
   const isWaiting = isDue(rotation, record);
-  if (isWaiting && isTurn)
+  const action = decideKey({
+    user,
+    secret,
+    deployments: mounting(deployments, place.name),
+    rotation: isWaiting ? { isTurn } : undefined,
+  });
+  if (action.type === "rotate" && rotation !== undefined)
     return { key: await nextKey(ceph, entity, rotation), record: rotation.record };
-  // an interrupted rotation has not written its key yet, and goes on in its turn
-  if (pending === undefined || (isWaiting && !isHandedOut)) return { key, record, isWaiting };
-  if (record === undefined || record.isInherited === true) return { key: inSecret, record };
-  const hasKey = (each: Deployment) =>
-    keyIdOf(each)?.generation === record.keyGeneration && hasOnlyNewPods(each);
-  // a crash collector may not use its key for months. A mgr or an MDS uses it at its start, which
-  // commits it
-  if (
-    entity.startsWith("client.") &&
-    isHandedOut &&
-    mounting(deployments, place.name).every(hasKey)
-  )
-    await authCommitPending(ceph, entity);
-  return { key: pending, record, isWaiting };
-}
-
-/**
- * Commits the pending key of a mgr or an MDS whose Deployment has just got it. The mons encrypt
- * their keys for tickets with the committed key, so such a daemon may abort if it starts first. Any
- * earlier, an interrupted pass would leave a running daemon with an invalid key.
- */
-export async function commitBeforeStart(
-  { live, ceph }: { readonly live: Pick<KubeReader, "get">; readonly ceph: Ceph },
-  entity: string,
-  { found, applied }: DeploymentChange,
-): Promise<void> {
-  const id = keyIdOf(applied);
-  const startsWithNewKey =
-    id !== undefined &&
-    id.generation !== (found && keyIdOf(found))?.generation &&
-    applied.spec?.paused !== true;
-  // clients need no keys for tickets, and old gateways still need theirs during a rolling update
-  if (!startsWithNewKey || entity.startsWith("client.")) return;
-  const place = { namespace: namespaceOf(applied), name: id.secret };
-  const [known, secret] = await Promise.all([authGet(ceph, entity), live.get(Secret, place)]);
-  if (known?.pending_key !== undefined && known.pending_key === keyIn(secret, entity))
-    await authCommitPending(ceph, entity);
+  if (action.type === "commit") await authCommitPending(ceph, entity);
+  return { key: action.type === "store" ? action.key : (secret.key ?? key), record, isWaiting };
 }

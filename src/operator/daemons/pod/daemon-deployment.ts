@@ -1,7 +1,8 @@
 import type { Container, Deployment, Named, PodSpec, Volume } from "../../../library/kube/index.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import type { BuiltImage } from "../image/daemon-images.ts";
-import { keyAnnotations } from "../keys/key-record.ts";
+import awaitCommitScript from "../keys/await-commit.sh";
+import { keyAnnotations, keyIdAnnotation } from "../keys/key-record.ts";
 import { cephVersionLabel, daemonSelector } from "../labels.ts";
 import type { DaemonContext } from "./context.ts";
 import { withHostAccess } from "./host-access.ts";
@@ -120,6 +121,15 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
     securityContext = context.hostAccess?.privileged ? unconfinedSecurity : daemonSecurity,
     volumeMounts = [],
   } = container;
+  const ofKey = keyAnnotations(context.keyGenerations, parts.volumes);
+  // Only a rotated key pays for the login before each start. Clients need no keys for tickets.
+  const awaitsCommit = keyIdAnnotation in ofKey && (type.type === "mgr" || type.type === "mds");
+  const scripts = [
+    openFilesScript,
+    addressFlag === undefined ? "" : ownAddressScript,
+    awaitsCommit ? awaitCommitScript : "",
+    parts.script,
+  ];
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -145,7 +155,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
           labels: { ...labels, ...parts.podLabels },
           annotations: {
             ...parts.annotations,
-            ...keyAnnotations(context.keyGenerations, parts.volumes),
+            ...ofKey,
           },
           spec: {
             ...networkOf(context),
@@ -155,12 +165,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
               {
                 name: type.type,
                 ...imageOf(context, image.image),
-                command: [
-                  "/bin/bash",
-                  "-c",
-                  `${openFilesScript}${addressFlag === undefined ? "" : ownAddressScript}${parts.script}`,
-                  type.type,
-                ],
+                command: ["/bin/bash", "-c", scripts.join(""), type.type],
                 ...(args ? { args } : {}),
                 env: [
                   ...daemonEnv(
@@ -169,6 +174,7 @@ export function daemonDeployment(context: DaemonContext, parts: DaemonParts): Na
                       settings.resources?.limits?.["memory"] !== undefined,
                   ),
                   ...(addressFlag === undefined ? [] : addressEnv(context, addressFlag)),
+                  ...(awaitsCommit ? [{ name: "KEY_OWNER", value: `${type.type}.${id}` }] : []),
                   ...env,
                 ],
                 ...(lifecycle ? { lifecycle } : {}),

@@ -9,7 +9,7 @@ import { authCaps, authGet, authGetOrCreate } from "../../ceph/commands/auth.ts"
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { monDump } from "../../ceph/commands/mon.ts";
 import { laterImages } from "../../daemons/image/later-images.ts";
-import { explainObstacle } from "../../daemons/keys/explain-rotation.ts";
+import { explainObstacle } from "../../daemons/keys/explain.ts";
 import { generationOf } from "../../daemons/keys/key-record.ts";
 import { keySupport } from "../../daemons/keys/key-rotation.ts";
 import {

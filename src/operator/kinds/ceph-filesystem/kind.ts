@@ -5,6 +5,7 @@ import { CephFilesystemSubVolumeGroup } from "../../api/ceph-filesystem-subvolum
 import { daemonReads } from "../../reconciler/child-daemons/child-daemons.ts";
 import { defineChildKind } from "../../reconciler/child-kind.ts";
 import { mdsType } from "./daemon-type.ts";
+import { keepMdssServing } from "./mds-keys.ts";
 import { poolsInUse } from "./pools.ts";
 import { type FilesystemReason, filesystemReasons } from "./reasons.ts";
 import { reconcileFilesystem } from "./reconcile.ts";
@@ -29,6 +30,7 @@ export const filesystemKind = defineChildKind<CephFilesystem, FilesystemReason>(
   moreTriggers: filesystemTriggers,
   problems: filesystemProblems,
   reconcile: reconcileFilesystem,
+  keepServing: keepMdssServing,
   pools: poolsInUse,
   dependents: filesystemDependents,
   remove: removeFilesystemOf,

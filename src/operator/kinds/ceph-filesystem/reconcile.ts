@@ -1,9 +1,7 @@
 import { type CephFilesystem, names } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { newFilesystemProblems } from "../../api/ceph-filesystem/problems.ts";
 import { type Filesystem, isServed, withoutMds } from "../../ceph/commands/fs.ts";
-import { mdsMetadata } from "../../ceph/commands/mds.ts";
 import { ownTokenSecret } from "../../pools/mirroring/tokens.ts";
-import { lockOutFormerProcesses } from "../../reconciler/child-daemons/lock-out-former.ts";
 import type { OwnStatus } from "../../reconciler/child-work.ts";
 import { blocked, done } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
@@ -11,8 +9,8 @@ import { isDone, type Steps } from "../../reconciler/pass/steps.ts";
 import { sayProblems } from "../../reconciler/status/say-problems.ts";
 import { checkClientSessions } from "./client-sessions.ts";
 import { ensureCsiGroup } from "./csi-group.ts";
-import { mdsType } from "./daemon-type.ts";
 import { standbysIn } from "./loans.ts";
+import { tendMdsKeys } from "./mds-keys.ts";
 import { ensureMdss } from "./mdss.ts";
 import { ensureMirroring } from "./mirroring.ts";
 import { look, type World } from "./observe.ts";
@@ -55,18 +53,7 @@ export async function reconcileFilesystem(
   const mdss = await run("mdss", async () =>
     wouldBeTaken ? { outcome: done } : ensureMdss(world, act, view),
   );
-  await run("former mdss", () =>
-    lockOutFormerProcesses(act, {
-      type: "mds",
-      context: view.context,
-      fields: mdsType.fields,
-      deployments: view.own,
-      pods: view.pods,
-      keyring: names.keyring,
-      listed: () => mdsMetadata(act.ceph),
-      now: world.now,
-    }),
-  );
+  await run("mds keys", () => tendMdsKeys(world, act, view));
   const pools = await run("pools", () => ensurePools(world, act, view), { reportBefore: mdss });
   const filesystem = pools.found?.changed ?? view.filesystem;
   if (filesystem === undefined) return {};

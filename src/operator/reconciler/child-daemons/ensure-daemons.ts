@@ -20,11 +20,7 @@ import {
 } from "../../daemons/image/daemon-images.ts";
 import { ensureDaemonKey } from "../../daemons/keys/ensure-daemon-key.ts";
 import { type KeyGenerations, withRecords } from "../../daemons/keys/key-record.ts";
-import {
-  type CurrentKey,
-  commitBeforeStart,
-  type RotationFacts,
-} from "../../daemons/keys/key-rotation.ts";
+import { type CurrentKey, type RotationFacts } from "../../daemons/keys/key-rotation.ts";
 import { keyTypeOf } from "../../daemons/keys/key-type.ts";
 import { selectedBy } from "../../daemons/lookups.ts";
 import { isUnmanaged } from "../../daemons/pod/asleep.ts";
@@ -285,10 +281,15 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
     const wanted = deployment(seen.context, object, view.name, imageFor(view.found));
     return { wanted, found: view.found };
   };
-  const changed = new Set<string>();
+  const applied = new Set<string | undefined>();
+  const apply: Act["apply"] = async (kind, wanted) => {
+    const stored = await act.apply(kind, wanted);
+    applied.add(wanted.metadata.name);
+    return stored;
+  };
   const rollout = await rollOut<Hold>(
     { ...seen, now, unmanaged: new Set() },
-    act,
+    { ...act, apply },
     [...views].map(([daemon, { name }]) => ({
       daemon,
       build: (image) => deployment(seen.context, object, name, image),
@@ -301,20 +302,14 @@ async function rollOutDaemons<T extends KubeObject, Hold>(
       changesIdle: true,
       earlier: input.isUrgent === true ? () => Promise.resolve(undefined) : input.restartsFirst,
       asSeen: seen.isAsSeen,
-      afterChange: (daemon, change) => {
-        changed.add(daemon);
-        const user = type.user?.(daemon.slice(type.type.length + 1)) ?? daemon;
-        return commitBeforeStart(act, user, change);
-      },
       mayStop: async (daemon) => {
         const id = daemon.slice(type.type.length + 1);
         return stopping?.holdOf?.(id) ?? (await stopping?.refusalOf?.(id));
       },
     },
   );
-  const kept = rollout.pending.filter((daemon) => !changed.has(daemon));
-  for (const change of kept.flatMap((daemon) => changeOf(daemon) ?? []))
-    await raiseInstances(act, change, seen.isAsSeen);
+  for (const change of rollout.pending.flatMap((daemon) => changeOf(daemon) ?? []))
+    if (!applied.has(change.wanted.metadata.name)) await raiseInstances(act, change, seen.isAsSeen);
   return rollout;
 }
 

@@ -3,7 +3,6 @@ import { inFile } from "../in-file.mjs";
 const engine = "src/operator/daemons/rollout";
 const cluster = "src/operator/cluster";
 const released = "src/operator/reconciler/child-daemons/release-pods.test.ts";
-const lockedOut = "src/operator/reconciler/child-daemons/lock-out-former.test.ts";
 const restarts = `${cluster}/drain/during-restarts.test.ts`;
 
 /** The guards around Pods that cannot end, and around a drain beside a restart. */
@@ -29,22 +28,6 @@ export const mutants = [
       " && creationFailure(deployment) === undefined",
       "",
     ],
-  ]),
-  ...inFile("src/operator/daemons/keys/former-process.ts", lockedOut, [
-    [
-      "former-key-ends-without-a-successor",
-      "until the mons list",
-      "listedPod === successor.metadata.name",
-      "true",
-    ],
-    ["former-key-ends-without-a-fight", "loss of power", "metadata.name === listedPod", "true"],
-    ["former-key-serves-twice", "fails later", " && !former.some(hasNewestKey)", ""],
-  ]),
-  ...inFile("src/operator/reconciler/child-daemons/lock-out-former.ts", lockedOut, [
-    ["former-key-of-a-held-daemon", "a user holds", '.type !== "held"', '.type !== ""'],
-    ["former-successor-is-refused", "would be refused", "free.includes(daemon)", "true"],
-    ["former-process-stays", "within a minute", 'remedy === "newKey"', "false"],
-    ["former-standby-stays", "a standby", 'remedy === "endSession"', "false"],
   ]),
   ...inFile(`${engine}/observe.ts`, released, [
     [

@@ -1,33 +1,23 @@
 import { describe, expect, test } from "@jest/globals";
 import { setPower } from "../../../../test/support/applications.ts";
 import { runFor } from "../../../../test/support/go-back.ts";
-import { change, keyOf } from "../../../../test/support/mon-world.ts";
+import { keyOf } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
-import {
-  Deployment,
-  KubeError,
-  Node,
-  Pod,
-  ResourceQuota,
-  Secret,
-} from "../../../library/kube/index.ts";
+import { Deployment, type Kind, Pod, ResourceQuota, Secret } from "../../../library/kube/index.ts";
+import { silentLogger } from "../../../library/kube/logger.ts";
 import type { Power } from "../../../library/simkube/controllers/nodes.ts";
 import { typedStore } from "../../../library/simkube/index.ts";
-import type { CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, type CephClusterSpec } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { withDefaults } from "../../api/ceph-cluster/defaults.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
-import { authGet, authPendingKey } from "../../ceph/commands/auth.ts";
+import { authGet } from "../../ceph/commands/auth.ts";
 import { fsDump, isServed } from "../../ceph/commands/fs.ts";
 import { mdsMetadata } from "../../ceph/commands/mds.ts";
 import { mgrMetadata, mgrStat } from "../../ceph/commands/mgr.ts";
-import {
-  decideRemedy,
-  restartAnnotation,
-  restartTimeFor,
-  rivalsOf,
-} from "../../daemons/keys/former-process.ts";
-import { keyIn } from "../../daemons/keys/key-rotation.ts";
-import { doNotReconcileLabel } from "../../daemons/labels.ts";
-import { isReady, runningSince } from "../../daemons/pod/pods.ts";
+import { doNotReconcileLabel } from "../labels.ts";
+import { isReady } from "../pod/pods.ts";
+import { keyIn } from "./key-rotation.ts";
+import { tendKeys } from "./tend-keys.ts";
 
 const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const pool = { replicated: { size: 3 } };
@@ -89,6 +79,19 @@ async function expectOneProcess(world: TestWorld, daemon: string): Promise<void>
   expect((await podsOf(world, daemon)).filter(isReady)).toEqual(ready);
 }
 
+const deleteByForce = ({ kube }: TestWorld, name: string) =>
+  kube.delete(Pod, keyOf(name), { gracePeriodSeconds: 0 });
+
+/** The mons list the two processes in turns, so only some passes see the former one. */
+async function messagesOfTenPasses(world: TestWorld): Promise<string> {
+  let all = "";
+  for (let pass = 0; pass < 10; pass++) {
+    await runFor(world, 4, 4);
+    all += `${(await world.conditionOf(CephFilesystem, "data", "Ready"))?.message}\n`;
+  }
+  return all;
+}
+
 const failovers = (world: TestWorld) =>
   world.ceph.commands().filter(({ prefix }) => prefix === "mgr fail").length;
 
@@ -121,53 +124,36 @@ describe("a daemon that still runs on a node that is not Ready", () => {
     expect(failovers(world)).toBeLessThanOrEqual(mostFailovers);
   });
 
-  test("is locked out again when its successor's node fails later, also with rotated keys", async () => {
-    const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 } as const;
-    const world = await withFilesystem({ mgr: { count: 1 }, security: { cephx: { daemon } } });
-    const first = await failNodeOf(world, mds, "no-kubelet");
-    await runFor(world, 60, 4);
-    setPower(typedStore(world.sim.store), first, "on");
-    await runFor(world, 60, 20);
+  test.each([mds, "mgr.a"])(
+    "is locked out after a forced deletion of its Pod: %s",
+    async (daemon) => {
+      const world = await withFilesystem();
+      const [pod] = await podsOf(world, daemon);
+      await failNodeOf(world, daemon, "no-kubelet");
+      await deleteByForce(world, pod?.metadata.name ?? "");
 
-    await failNodeOf(world, mds, "no-kubelet");
-    await runFor(world, 60, 4);
+      await runFor(world, 100, 4);
 
-    await expectOneProcess(world, mds);
-  });
+      await expectOneProcess(world, daemon);
+    },
+  );
 
-  test("is locked out although the first restart of its successor fails", async () => {
-    const world = await withFilesystem();
-    await failNodeOf(world, mds, "no-kubelet");
-    let refusals = 0;
-    world.kube.intercept(({ kind, name }) =>
-      kind === "Deployment" && name === nameOf(mds) && refusals++ === 0
-        ? new KubeError("serverError", "try again")
-        : undefined,
-    );
+  test.each([
+    [mds, CephFilesystem, "data", { dataPools: [pool, { ...pool, name: "data0" }] }],
+    ["mgr.a", CephCluster, "rook-ceph", { external: { enable: true } }],
+  ] as const)(
+    "is locked out beside an invalid spec: %s",
+    async (daemon, kind: Kind, name, spec) => {
+      const world = await withFilesystem();
+      await world.kube.mergePatch(kind, keyOf(name), { spec });
+      await failNodeOf(world, daemon, "no-kubelet");
 
-    await runFor(world, 80, 4);
+      await runFor(world, 100, 4);
 
-    expect(refusals).toBeGreaterThan(0);
-    await expectOneProcess(world, mds);
-  });
-
-  test("keeps a valid key, and serves, while its successor finds no node", async () => {
-    const world = await withFilesystem();
-    const before = await userOf(world, mds);
-    await failNodeOf(world, mds, "no-kubelet");
-    for (const node of Object.keys(devices))
-      await change(world, Node, node, { spec: { unschedulable: true } });
-
-    await runFor(world, 120, 4);
-
-    expect((await userOf(world, mds))?.key).toBe(before?.key);
-    expect(await isCephFsServed(world)).toBe(true);
-
-    for (const node of Object.keys(devices))
-      await change(world, Node, node, { spec: { unschedulable: false } });
-    await runFor(world, 40, 4);
-    await expectOneProcess(world, mds);
-  });
+      expect(await world.conditionOf(kind, name, "Ready")).toMatchObject({ reason: "InvalidSpec" });
+      await expectOneProcess(world, daemon);
+    },
+  );
 
   test("keeps its key, and its successor, while a new Pod would be refused", async () => {
     const world = await withFilesystem();
@@ -187,38 +173,9 @@ describe("a daemon that still runs on a node that is not Ready", () => {
     await runFor(world, 40, 4);
 
     expect(await seen()).toEqual(before);
-  });
-
-  test("keeps its key and its session until the mons list a successor with the next key", async () => {
-    const world = await withFilesystem();
-    await failNodeOf(world, mds, "no-kubelet");
-    const key = await authPendingKey(world.ceph.admin(), mds);
-    const user = await userOf(world, mds);
-    const deployment = await world.kube.get(Deployment, keyOf(nameOf(mds)));
-    const pods = await podsOf(world, mds);
-    const nodes = await world.kube.list(Node);
-    const rivals = deployment && rivalsOf(deployment, { pods, nodes });
-    if (rivals === undefined || user === undefined) throw new Error("the MDS does not run twice");
-    const annotations = { [restartAnnotation]: restartTimeFor(key) };
-    const successor = {
-      ...rivals.successor,
-      metadata: { ...rivals.successor.metadata, annotations },
-    };
-    const now = (runningSince(successor) ?? 0) + 20_000;
-    const formerPod = rivals.former[0]?.metadata.name;
-    const committed = { entity: user.entity, caps: user.caps, key };
-    const remedy = (pod: typeof successor, listedPod = formerPod, entry = user) =>
-      decideRemedy({ ...rivals, successor: pod }, { user: entry, listedPod, now });
-    const crashing = {
-      ...successor,
-      status: { ...successor.status, startTime: new Date(now - 3_600_000).toISOString() },
-    };
-
-    expect(remedy({ ...successor, status: { phase: "Pending" } })).toBeUndefined();
-    expect(remedy(successor)).toBe("watch");
-    expect(remedy(successor, successor.metadata.name)).toBe("commit");
-    expect(remedy(successor, formerPod, committed)).toBe("endSession");
-    expect(remedy(crashing, formerPod, committed)).toBeUndefined();
+    expect(await messagesOfTenPasses(world)).toMatch(
+      /mds.data-a still runs in the deleted Pod .* because Deployment rook-ceph-mds-data-a .*few-pods/,
+    );
   });
 
   test("keeps its key if a user holds its Deployment", async () => {
@@ -232,16 +189,49 @@ describe("a daemon that still runs on a node that is not Ready", () => {
 
     expect(await userOf(world, mds)).toEqual(before);
     expect(await newEpochs(world)).toBeGreaterThan(0);
+    expect(await messagesOfTenPasses(world)).toContain("or power off the node of the deleted Pod");
   });
 });
 
-test("after a loss of power, the successor keeps its key and its Pod", async () => {
-  const world = await withFilesystem();
-  await failNodeOf(world, mds, "off");
-  const seen = async () => [await userOf(world, mds), (await podsOf(world, mds)).filter(isReady)];
-  const before = await seen();
+describe("a mgr keeps its key although the mons list another Pod", () => {
+  /** Calls `tendKeys` for a mgr that has run for five minutes, and returns its pending key. */
+  async function tendBeside(world: TestWorld, podName: string, quorumAge: number) {
+    await world.clock.advance(300_000);
+    const labels = { app: "rook-ceph-mgr" };
+    const { spec } = await world.cluster();
+    const { kube } = world;
+    await tendKeys(
+      { kube, live: kube, ceph: world.ceph.admin(), log: silentLogger },
+      {
+        type: "mgr",
+        context: { namespace: "rook-ceph", spec: withDefaults(spec) },
+        fields: { resources: "resources.mgr", placement: "placement.mgr" },
+        deployments: await kube.list(Deployment, { labels }),
+        pods: await kube.list(Pod, { labels }),
+        keyring: () => "rook-ceph-mgr-a-keyring",
+        listed: () => Promise.resolve([{ name: "a", pod_name: podName }]),
+        quorumAge,
+        now: world.clock.now(),
+      },
+    );
+    return (await userOf(world, "mgr.a"))?.pending_key;
+  }
 
-  await runFor(world, 60, 4);
+  test("if that is a user's copy without labels", async () => {
+    const world = await withFilesystem();
+    const spec = { containers: [{ name: "mgr", image: "busybox" }] };
+    await world.kube.create(Pod, {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: keyOf("repair"),
+      spec,
+    });
 
-  expect(await seen()).toEqual(before);
+    expect(await tendBeside(world, "repair", 300)).toBeUndefined();
+    expect(await tendBeside(world, "gone", 300)).toBeDefined();
+  });
+
+  test("if the mons have only just formed their quorum, as after a loss of power", async () => {
+    expect(await tendBeside(await withFilesystem(), "gone", 20)).toBeUndefined();
+  });
 });

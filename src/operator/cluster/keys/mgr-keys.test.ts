@@ -1,7 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { createSettledWorld } from "../../../../test/support/test-world.ts";
 import { mgrStat } from "../../ceph/commands/mgr.ts";
-import { activateStandby } from "./former-mgrs.ts";
+import { activateStandby } from "./mgr-keys.ts";
 
 test("a mgr that has just become active is not failed for the sake of a standby", async () => {
   const devices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };

@@ -1,20 +1,21 @@
 import type { Ceph } from "../../ceph/ceph.ts";
 import { failMgr, mgrMetadata, mgrStat, sinceMgrChange } from "../../ceph/commands/mgr.ts";
+import { tendKeys } from "../../daemons/keys/tend-keys.ts";
 import { appOf } from "../../daemons/labels.ts";
-import { lockOutFormerProcesses } from "../../reconciler/child-daemons/lock-out-former.ts";
+import { reportTendedKeys } from "../../reconciler/child-daemons/keys-result.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps, names } from "../for-steps/names.ts";
-import { done, type Outcome } from "../for-steps/outcome.ts";
+import { done, type StepResult } from "../for-steps/outcome.ts";
 import type { World } from "../for-steps/world.ts";
 import { mgrType } from "../pods/daemon-types.ts";
 
 /** Milliseconds in which a failover takes effect, so that the next one would come too early. */
 const failoverMs = 30_000;
 
-/** Locks out the mgrs that still run on a node that is not Ready, beside their successors. */
-export async function lockOutFormerMgrs(world: World, act: Act): Promise<Outcome> {
-  if (world.ceph === undefined) return done;
-  return lockOutFormerProcesses(act, {
+/** Commits the pending keys of the mgrs, and locks out those that run beside their successors. */
+export async function tendMgrKeys(world: World, act: Act): Promise<StepResult<never>> {
+  if (world.ceph === undefined) return { outcome: done };
+  const tended = await tendKeys(act, {
     type: "mgr",
     context: world.context,
     fields: mgrType.fields,
@@ -23,8 +24,10 @@ export async function lockOutFormerMgrs(world: World, act: Act): Promise<Outcome
     keyring: names.mgrKeyring,
     listed: () => mgrMetadata(act.ceph),
     endSession: (id) => activateStandby(act.ceph, id, world.now),
+    quorumAge: world.ceph.status.quorum_age,
     now: world.now,
   });
+  return reportTendedKeys(tended);
 }
 
 /**

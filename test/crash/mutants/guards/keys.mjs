@@ -1,10 +1,97 @@
 import { inFile } from "../in-file.mjs";
 
 const filesystem = "src/operator/kinds/ceph-filesystem";
+const keys = "src/operator/daemons/keys";
+const search = "test/search/keys.test.ts";
 const ofPools = "src/operator/kinds/ceph-block-pool/mirroring.test.ts";
 
 /** The guards before the loss of a peer, a key or a Secret. */
 export const mutants = [
+  ...inFile(`${keys}/decide.ts`, search, [
+    [
+      "key-ends-without-a-successor",
+      "an MDS under any",
+      "return restartsWith(successor, key) && listed?.podName === successor.metadata.name;",
+      "return true;",
+    ],
+    [
+      "key-ends-beside-a-crashed-successor",
+      "an MDS under any",
+      " || runningSince(successor) === undefined",
+      "",
+    ],
+    [
+      "key-ends-under-a-repair",
+      "an MDS under any",
+      " && listed === undefined && pods.every(hasEnded)",
+      "",
+    ],
+    ["key-ends-under-a-client", "a client under any", " && hasOnlyNewPods(each)", ""],
+    [
+      "key-of-a-held-daemon-is-replaced",
+      "an MDS under any",
+      "heldBy(deployment) !== undefined",
+      "false",
+    ],
+    [
+      "key-is-replaced-after-any-restart",
+      "an MDS under any",
+      "? dropsDeadWithinMs :",
+      "? reportsWithinMs :",
+    ],
+    ["key-of-a-gone-pod-stays", "a second fight", "timeMs < watchedMs", "true"],
+    [
+      "key-of-a-lock-out-is-lost",
+      "an MDS under any",
+      "restartsWith(spec?.template, pending)",
+      "false",
+    ],
+  ]),
+  ...inFile(`${keys}/plan-identity.ts`, search, [
+    [
+      "key-of-the-mons-is-stored-late",
+      "locks the operator out",
+      'if (facts.isAdminDue) actions.push("rotateAdmin");',
+      'if (facts.isAdminDue) actions.unshift("rotateAdmin");',
+    ],
+    ["key-of-the-mons-misses-one", "locks the operator out", " && facts.areAllMonsInQuorum", ""],
+  ]),
+  ...inFile(`${keys}/former-process.ts`, `${keys}/lock-out.test.ts`, [
+    [
+      "former-process-needs-its-pod",
+      "forced deletion",
+      "pod === undefined || isLeftBehind",
+      "pod !== undefined && isLeftBehind",
+    ],
+    [
+      "former-process-without-a-quorum",
+      "only just formed",
+      "Math.max(startedAt, processes.quorumSince)",
+      "startedAt",
+    ],
+  ]),
+  ...inFile(`${keys}/tend-keys.ts`, `${keys}/lock-out.test.ts`, [
+    ["former-successor-is-refused", "would be refused", "free.includes(daemon)", "true"],
+    ["former-standby-stays", "a standby", 'action.type === "endSession"', "false"],
+    [
+      "former-process-is-a-repair",
+      "copy without labels",
+      "await act.live.list(Pod, { namespace: context.namespace, fields })",
+      "[]",
+    ],
+  ]),
+  ...inFile(
+    "src/operator/cluster/keys/recover-admin-key.ts",
+    "src/operator/cluster/keys/rotation.test.ts",
+    [
+      [
+        "key-of-the-admin-is-always-read",
+        "no rotation is due",
+        "generation <= generationOf(identity.adminRecord)",
+        "false",
+      ],
+    ],
+  ),
   ...inFile(`${filesystem}/mirroring.ts`, `${filesystem}/mirroring.test.ts`, [
     [
       "peer-lost-by-a-starting-mgr",

@@ -65,10 +65,6 @@ rules:
   - apiGroups: [apps]
     resources: [deployments]
     verbs: [create, delete, get, list, patch, watch]
-  # which change an outage has followed
-  - apiGroups: [apps]
-    resources: [replicasets]
-    verbs: [list]
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [create, delete, list, patch, watch]

@@ -37,7 +37,6 @@ const rights: readonly Right[] = [
   { apiGroups: [""], resources: ["limitranges", "resourcequotas"], verbs: ["list"] },
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },
-  { apiGroups: ["apps"], resources: ["replicasets"], verbs: ["list"] },
   {
     apiGroups: ["batch"],
     resources: ["jobs"],

@@ -1,16 +1,24 @@
-import { ConfigMap, Deployment, Job, Secret } from "../../src/library/kube/kinds.ts";
+import {
+  ConfigMap,
+  Deployment,
+  Job,
+  PodDisruptionBudget,
+  Secret,
+} from "../../src/library/kube/kinds.ts";
 import type { Kind, KubeObject } from "../../src/library/kube/object.ts";
 import { CephFilesystem, names } from "../../src/operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { ObjectBucket } from "../../src/operator/api/object-bucket-claim/object-bucket-claim.ts";
 import { parseKeyring } from "../../src/operator/ceph/keyring.ts";
+import { closedBudgets } from "../../src/operator/cluster/for-steps/close-budget.ts";
 import { apps } from "../../src/operator/cluster/for-steps/names.ts";
+import { beforeChangeLabel, readRecord } from "../../src/operator/daemons/rollout/change-record.ts";
 import { type CrashWorld, clusterKey } from "./crash-world.ts";
 
 /** How a plan loses one record of progress. */
 export interface Loss {
   /** For the names of plans. */
   readonly name: string;
-  /** The record's first key in test/marks/records.ts. */
+  /** The record's first key in test/marks. */
   readonly key: string;
   /** A function for each such record that exists now, which loses it. */
   readonly find: (world: CrashWorld) => (() => void)[];
@@ -83,7 +91,18 @@ const boundBuckets: Loss["find"] = ({ user }) =>
     .filter(({ status }) => status?.phase === "Bound")
     .map((each) => () => user.setStatus(ObjectBucket, each, undefined));
 
-/** One for each record of progress that the operator keeps in Kubernetes or Ceph. */
+const changeRecords: Loss["find"] = ({ user }) => {
+  const withoutRecord = (each: Deployment): Deployment => {
+    const { [beforeChangeLabel]: _record, ...labels } = each.metadata.labels ?? {};
+    return { ...each, metadata: { ...each.metadata, labels } };
+  };
+  return user
+    .list(Deployment)
+    .filter((each) => readRecord(each) !== undefined)
+    .map((each) => () => user.change(Deployment, each, withoutRecord));
+};
+
+/** One for each record of progress or of unfinished work in Kubernetes or Ceph, and two others. */
 export const losses: readonly Loss[] = [
   {
     name: "wipeJob",
@@ -113,6 +132,12 @@ export const losses: readonly Loss[] = [
     advice: /^Cannot check file system .* set the annotation/,
   },
   { name: "noSurge", key: "maxSurge: 0", find: rollOutsWithoutRoom },
+  { name: "changeRecords", key: beforeChangeLabel, find: changeRecords },
+  {
+    name: "closedBudget",
+    key: "maxUnavailable: 0",
+    find: deletions(PodDisruptionBudget, (each) => closedBudgets([each]).length > 0),
+  },
   { name: "absentMons", key: "rook-ceph-mon-endpoints/outOfQuorum", find: absentMons },
   { name: "boundBucket", key: "status.phase", find: boundBuckets },
 ];

@@ -7,7 +7,6 @@ import { CephNFS } from "../../src/operator/api/ceph-nfs/ceph-nfs.ts";
 import { runFor } from "../support/go-back.ts";
 import { keyOf } from "../support/store-objects.ts";
 import type { TestWorld } from "../support/test-world.ts";
-import { withoutReplicaSets } from "../support/without-replica-sets.ts";
 import { complaintsOf } from "./cells.ts";
 import { changes } from "./changes.ts";
 import { healthyWorld } from "./scene.ts";
@@ -39,14 +38,10 @@ async function brokenByEdit(): Promise<TestWorld> {
 }
 
 describe("while an edit of all daemons has crashed a mon", () => {
-  test.each([
-    ["this version", () => {}],
-    ["0.5.0", withoutReplicaSets],
-  ])(
-    "five further edits reach no other type, and the revert ends the fault, with the Role of %s",
-    async (_, grant) => {
+  test(
+    "five further edits reach no other type, and the revert ends the fault",
+    async () => {
       const world = await brokenByEdit();
-      grant(world);
 
       for (const gib of [2, 3, 4, 5, 6]) {
         await editCluster(world, { resources: { mon: { requests: { memory: `${gib}Gi` } } } });

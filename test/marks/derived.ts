@@ -3,6 +3,13 @@ import type { Mark } from "./mark.ts";
 /** The marks that the operator can write again at any time. */
 export const derived: readonly Mark[] = [
   {
+    place: "ConfigMap",
+    keys: ["rook-ceph-mon-endpoints/outOfQuorum"],
+    on: "the cluster's namespace",
+    is: "derived",
+    says: "which mons were out of quorum when Ceph last answered, for Rook's tools",
+  },
+  {
     place: "label",
     keys: [
       "app",

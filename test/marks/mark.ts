@@ -18,7 +18,9 @@ export const natures = {
   ownership:
     "These records say who has created an object or made a change, so that the operator undoes only its own changes.",
   progress:
-    "These records say how far an operation has progressed. The operator uses them where the state of the cluster alone would be ambiguous.",
+    "These records say how far an operation has progressed. None says which step comes next. Each covers an act that the operator cannot observe afterwards. The first three protect data and keys, and the others protect availability.",
+  unfinished:
+    "These are no notes about an operation, but parts of the operation itself. A later pass finds them, and finishes the work.",
   input: "Users or other programs set these marks. The operator only reads them.",
 } as const;
 
@@ -35,7 +37,7 @@ interface Described {
 
 /** A mark that a later pass reads, and cannot write again once it is lost. */
 export interface RecordMark extends Described {
-  readonly is: "identity" | "ownership" | "progress";
+  readonly is: "identity" | "ownership" | "progress" | "unfinished";
   readonly ifLost: string;
 }
 

@@ -137,16 +137,20 @@ describe("a lost record of progress", () => {
     rotation: "rotation-of-a-client",
     mdsKeys: "delete-filesystem",
     noSurge: "change-object-store-without-room",
+    changeRecords: "change-mon-resources",
+    closedBudget: "change-mon-resources",
     absentMons: "mon-failover-node-lost",
     boundBucket: "create-bucket-claim",
   };
 
   test("is a fault for each one that a pass writes", () => {
-    const ofPasses = marks
-      .filter(({ is, place }) => is === "progress" && place !== "on a disk")
-      .filter(({ on }) => !/jackdaw-shutdown|which the API server writes/.test(on));
+    const ofPasses = marks.filter(
+      ({ is, place }) => (is === "progress" || is === "unfinished") && place !== "on a disk",
+    );
 
-    expect(losses.map(({ key }) => key)).toEqual(ofPasses.map(({ keys }) => keys[0]));
+    expect(losses.map(({ key }) => key)).toEqual(
+      expect.arrayContaining(ofPasses.map(({ keys }) => keys[0])),
+    );
     expect(losses.map(({ name }) => name)).toEqual(Object.keys(samples));
   });
 

@@ -12,15 +12,6 @@ export const records: readonly RecordMark[] = [
       "The removal continues with a new Job, but the replacement OSD might get another ID. If you have cancelled the removal, or if a migration has not stopped the OSD yet, the status asks you to mark the OSD `in`.",
   },
   {
-    place: "label",
-    keys: ["rook-ceph-cleanup"],
-    on: "the suspended Jobs of a [clean-up](../develop/safety.md#deleting-a-cluster)",
-    is: "progress",
-    says: "that the daemons are missing on purpose, and which nodes are to be wiped",
-    ifLost:
-      "The clean-up begins again. It skips a node if the spec no longer selects that node and the node's daemons are gone. If the cluster's identity is gone too, the status says how to end the deletion.",
-  },
-  {
     place: "other",
     keys: ["isInForce"],
     on: "a fence in the ConfigMap `jackdaw-fences`",
@@ -38,15 +29,6 @@ export const records: readonly RecordMark[] = [
   },
   {
     place: "other",
-    keys: ["mds.*"],
-    on: "Ceph's users, from which these keys are deleted first",
-    is: "progress",
-    says: "that it was the operator, not a user, that marked the file system as failed, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
-    ifLost:
-      "If the keys exist again, the operator assumes that a user is repairing the file system. The deletion waits, and its status says how to continue.",
-  },
-  {
-    place: "other",
     keys: ["maxSurge: 0", "maxUnavailable"],
     on: "the Deployment of RGWs",
     is: "progress",
@@ -54,52 +36,46 @@ export const records: readonly RecordMark[] = [
     ifLost: "The operator tries a new Pod first again, and counts the RGWs that have no node.",
   },
   {
-    place: "other",
-    keys: ["managedFields[].time"],
-    on: "each daemon's Deployment, in the operator's entry, which the API server writes",
+    place: "label",
+    keys: ["ceph.rook.io/before-change"],
+    on: "the Deployment of a mon, a mgr or an OSD. The operator writes it together with a new Pod template, and removes it when the rollout has ended",
     is: "progress",
-    says: "when the operator last changed the Deployment. The operator uses this time to distinguish a restart from a fault, and a revert from a new edit",
+    says: "whether the daemon was serving when it [got its change](../develop/safety.md#daemons-that-do-not-come-back), the generation of the CephCluster at that moment, and a digest of the daemon's previous template",
     ifLost:
-      "The operator uses the age of the daemon's Pod and ReplicaSets to decide whether a change stopped the daemon. It treats waiting periods that begin with the last change as finished. An example is the hour before a dead OSD is removed.",
+      "A daemon that has never run with the wanted template still stops the rollout. A daemon that has failed later, or that gets a further edit, counts as one with a dead disk. A bad edit can then stop as many daemons again.",
   },
   {
     place: "other",
-    keys: ["managedFields[].time"],
-    on: "the CephCluster, in the entries for its spec, which the API server writes",
+    keys: ["maxUnavailable: 0"],
+    on: "the PodDisruptionBudget of all mons or of all OSDs, with the time of that field in `managedFields`",
     is: "progress",
-    says: "when the spec was last edited. If a single OSD has failed after a change, the mons and mgrs wait for that OSD only if the spec was edited again after the failure",
-    ifLost: "The operator assumes that the spec was edited after the failure.",
-  },
-  {
-    place: "ConfigMap",
-    keys: ["rook-ceph-mon-endpoints/outOfQuorum"],
-    on: "the cluster's namespace",
-    is: "progress",
-    says: "which mons were out of quorum when Ceph last answered, for Rook's tools",
-    ifLost: "The operator restores the record when Ceph next answers.",
-  },
-  {
-    place: "other",
-    keys: ["status.phase"],
-    on: "an ObjectBucket",
-    is: "progress",
-    says: "that its bucket claim was bound",
+    says: "that a request to [stop a daemon](../develop/safety.md#when-a-daemon-may-stop) may still reach the API server, so that no drain may begin for 90 s. A budget that the operator has closed because a mon has left the quorum looks the same",
     ifLost:
-      "The bucket claim binds again. If you delete the claim before it is bound again, the bucket might be kept. The claim gets no Secret while RGW refuses the bucket's versioning or object lock.",
+      "The operator creates the budget again. If a request to stop a daemon arrives late, a drain may stop a second daemon at the same time.",
+  },
+  {
+    place: "label",
+    keys: ["rook-ceph-cleanup"],
+    on: "the suspended Jobs of a [clean-up](../develop/safety.md#deleting-a-cluster)",
+    is: "unfinished",
+    says: "that the daemons are missing on purpose, and which nodes are to be wiped",
+    ifLost:
+      "The clean-up begins again. It skips a node if the spec no longer selects that node and the node's daemons are gone. If the cluster's identity is gone too, the status says how to end the deletion.",
   },
   {
     place: "other",
-    keys: ["phase"],
-    on: "the ConfigMap `jackdaw-shutdown`",
-    is: "progress",
-    says: "whether `jackdaw shutdown` or `jackdaw start` ran last; the later command prevails",
-    ifLost: "The record is lost only if its ConfigMap is lost.",
+    keys: ["mds.*"],
+    on: "Ceph's users, from which these keys are deleted first",
+    is: "unfinished",
+    says: "that it was the operator, not a user, that marked the file system as failed, in order to [remove it](../develop/safety.md#deleting-a-file-system)",
+    ifLost:
+      "If the keys exist again, the operator assumes that a user is repairing the file system. The deletion waits, and its status says how to continue.",
   },
   {
     place: "on a disk",
     keys: ["ceph.osd_id=null"],
     on: "the tags of a new OSD's logical volumes",
-    is: "progress",
+    is: "unfinished",
     says: "that the OSD is unfinished; its id is written last",
     ifLost: "The volumes remain until a user removes them.",
   },
@@ -107,7 +83,7 @@ export const records: readonly RecordMark[] = [
     place: "on a disk",
     keys: ["a second LUKS slot"],
     on: "the volumes of an encrypted OSD",
-    is: "progress",
+    is: "unfinished",
     says: "that the rotation of its passphrase was interrupted",
     ifLost:
       "If the lost slot had the stored passphrase, **the OSD does not open again**. Only `cryptsetup` removes a slot.",
@@ -151,7 +127,7 @@ export const records: readonly RecordMark[] = [
     keys: ["jackdaw-shutdown"],
     on: "a ConfigMap that `jackdaw shutdown` creates first, and `jackdaw start` deletes last",
     is: "ownership",
-    says: "that the cluster is [shut down](../operate/shutdown.md), which nodes the command has cordoned, whether it has set `noout`, and which daemons and how many PGs were already unavailable",
+    says: "that the cluster is [shut down](../operate/shutdown.md), which of the two commands ran last, which nodes `jackdaw shutdown` has cordoned, whether it has set `noout`, and which daemons and how many PGs were already unavailable",
     ifLost:
       "The operator treats the planned shutdown as a failure. The cordons and the flag `noout` remain until a user removes them.",
   },
@@ -206,6 +182,15 @@ export const records: readonly RecordMark[] = [
     is: "ownership",
     says: "the namespace of the CephBucketTopic that has created the topic",
     ifLost: "The operator uses the topic's owner and destination to decide who has created it.",
+  },
+  {
+    place: "other",
+    keys: ["status.phase"],
+    on: "an ObjectBucket",
+    is: "ownership",
+    says: "that its bucket claim was bound",
+    ifLost:
+      "The bucket claim binds again. If you delete the claim before it is bound again, the bucket might be kept. The claim gets no Secret while RGW refuses the bucket's versioning or object lock.",
   },
   {
     place: "other",

@@ -36,6 +36,7 @@ ${markdownTable(["name", "on"], finalizers)}
 The operator [keeps no state](../develop/architecture.md#state) between passes, apart from these records.
 
 ${section("### Progress", "progress")}
+${section("### Unfinished work", "unfinished")}
 ${section("### Ownership", "ownership")}
 ${section("### Identity", "identity")}`;
 }

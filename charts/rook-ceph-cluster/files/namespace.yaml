@@ -104,12 +104,6 @@ rules:
       - patch
       - watch
   - apiGroups:
-      - apps
-    resources:
-      - replicasets
-    verbs:
-      - list
-  - apiGroups:
       - batch
     resources:
       - jobs

@@ -253,7 +253,6 @@ describe("the operator's permissions", () => {
     ["/pods", "create list patch watch"],
     ["/limitranges", "list"],
     ["/resourcequotas", "list"],
-    ["apps/replicasets", "list"],
     ["/events", "create get list patch"],
     ["coordination.k8s.io/leases", "create get update"],
     ["/persistentvolumes", "list"],

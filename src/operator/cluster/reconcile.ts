@@ -7,6 +7,7 @@ import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
 import { checkClaims } from "./check-claims.ts";
 import { checkCephHazards, checkHazards, checkSpace } from "./check-hazards.ts";
+import { clearChangeRecords } from "./clear-change-records.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
 import { fenceDeadNodes, keepFences, removeOldTaints } from "./dead-nodes/step.ts";
@@ -135,6 +136,7 @@ export async function reconcileCluster(
   const releaseInputs = { osds: osds.found, versions };
   const release = await run("osd release", requireRelease, releaseInputs, { reportBefore: osds });
   await run("laggy pgs", freeLaggyPgs, osds.found?.dump);
+  await run("change records", clearChangeRecords, { mgrsAreDone, osds: osds.found });
 
   // Start all that restarts after the OSDs
   const osdsAreDone = isDone(osds, release);

@@ -5,7 +5,7 @@ import type { Deployment, Pod } from "../../library/kube/index.ts";
 import { doNotReconcileLabel } from "./labels.ts";
 import { selectedBy } from "./lookups.ts";
 import { isAsleep, wokenAt } from "./pod/asleep.ts";
-import { appliedAt, isReady, isRolling, isSettled, timeOf } from "./pod/pods.ts";
+import { appliedAt, hasOnlyNewPods, isReady, isRolling, isSettled, timeOf } from "./pod/pods.ts";
 import { scaledDown } from "./pod/scale.ts";
 
 /**
@@ -72,6 +72,24 @@ export function presenceOf(deployment: Deployment, pods?: readonly Pod[]): Prese
 /** Whether all its Pods are ready and run the newest template, also if a label or a pause holds it. */
 export function isServing(deployment: Deployment, pods?: readonly Pod[]): boolean {
   return isSettled(deployment, false) && presenceOf(deployment, pods).hasAllPods;
+}
+
+/** Whether the Deployment asks for a Pod, and has none of an earlier template. */
+export function hasWantedPod(deployment: Deployment | undefined): deployment is Deployment {
+  return deployment !== undefined && deployment.spec?.replicas !== 0 && hasOnlyNewPods(deployment);
+}
+
+/**
+ * Whether the Deployment's Pod has been available since its last roll-out: Kubernetes keeps the
+ * reason if that Pod fails later. It also keeps it while the old Pod of the next roll-out ends, so
+ * only a Deployment that has a Pod again has proven its present template.
+ */
+export function hasServed(deployment: Deployment | undefined): boolean {
+  return (
+    hasWantedPod(deployment) &&
+    deployment.status?.conditions?.some(({ reason }) => reason === "NewReplicaSetAvailable") ===
+      true
+  );
 }
 
 /** Whether the Deployment is meant to run no daemon: it is scaled to 0, or sleeps. */

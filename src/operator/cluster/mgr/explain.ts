@@ -1,4 +1,6 @@
+import type { Pod, Stored } from "../../../library/kube/index.ts";
 import { visible } from "../../ceph/quote.ts";
+import { readySince } from "../../daemons/pod/pods.ts";
 import { sayMoving, sayProgress } from "../../daemons/rollout/explain.ts";
 import type { Rollout } from "../../daemons/rollout/roll-out.ts";
 import { sayTime, sayTroubles, type Trouble } from "../../daemons/trouble/trouble.ts";
@@ -15,20 +17,34 @@ export interface MgrsSeen {
   readonly rollout: Rollout<"noStandby">;
   /** Those that cannot run, by id. */
   readonly troubles: ReadonlyMap<string, Trouble>;
+  /** The Pods of those that have long run, although the mons do not list them. */
+  readonly unlisted: readonly Stored<Pod>[];
 }
 
 /** The progress of the mgrs, and the trouble of each. */
 export function sayMgrs(
   world: World,
-  { ids, running, hasActive, rollout, troubles }: MgrsSeen,
+  { ids, running, hasActive, rollout, troubles, unlisted }: MgrsSeen,
 ): string {
   const state = `${Math.min(running, ids.length)} of ${ids.length} ${hasActive ? "running" : "running, none active"}`;
   const head =
     rollout.progress === undefined
       ? `Starting mgrs: ${state}`
       : `Updating mgrs: ${sayProgress(rollout.progress)}, ${state}`;
-  const moving = rollout.progress !== undefined && troubles.size === 0 ? sayMoving(rollout) : "";
-  return [head, ...(moving === "" ? [] : [moving]), ...sayMgrTroubles(world, troubles)].join("; ");
+  const all = new Map([...troubles, ...unlisted.map(describeUnlisted)]);
+  const moving = rollout.progress !== undefined && all.size === 0 ? sayMoving(rollout) : "";
+  return [head, ...(moving === "" ? [] : [moving]), ...sayMgrTroubles(world, all)].join("; ");
+}
+
+function describeUnlisted(pod: Stored<Pod>): [id: string, trouble: Trouble] {
+  const { name, labels } = pod.metadata;
+  const node = pod.spec?.nodeName ?? "its node";
+  const trouble = {
+    what: `runs on ${node}, but the mons do not list it`,
+    since: readySince(pod),
+    help: `check that ${node} can reach the mons, or cordon ${node} and delete Pod ${name}`,
+  };
+  return [labels?.["mgr"] ?? name, trouble];
 }
 
 /** The warning about standbys that cannot run. */

@@ -3,6 +3,7 @@ import type { Ceph } from "../../ceph/ceph.ts";
 import { removeDaemonUser } from "../../ceph/commands/auth.ts";
 import { mgrMetadata, mgrStat, sinceMgrChange } from "../../ceph/commands/mgr.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
+import { hasServed } from "../../daemons/daemon-state.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { named } from "../../daemons/lookups.ts";
 import { isReady, isSettled, newestRunning, runningSince } from "../../daemons/pod/pods.ts";
@@ -12,7 +13,6 @@ import { followPlan } from "../../daemons/rollout/follow-plan.ts";
 import { replacedMgrs } from "../../daemons/rollout/replaced-mgrs.ts";
 import { rollOut } from "../../daemons/rollout/roll-out.ts";
 import { daemonTrouble } from "../../daemons/trouble/daemon-trouble.ts";
-import { hasServed } from "../../reconciler/health/spare-daemons.ts";
 import { unlessStalled, withRejections } from "../../reconciler/pass/with-rejections.ts";
 import type { Act } from "../for-steps/act.ts";
 import { heldOutcome } from "../for-steps/held-outcome.ts";
@@ -30,11 +30,12 @@ import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
 import { explainWaitForMon, waitOfMons } from "../pods/absent-mon.ts";
-import { brokenOsds } from "../pods/broken-osds.ts";
 import { mgrType } from "../pods/daemon-types.ts";
+import { recordChanges, waitForBroken } from "../pods/follow-turns.ts";
 import { ruleFieldOf } from "../pods/rule-field.ts";
 import { mgrRoleLabel, wantedMgrs } from "./build.ts";
 import { explainLostStandbys, type MgrsSeen, sayMgrHold, sayMgrs } from "./explain.ts";
+import { findUnlistedMgrs } from "./unlisted-mgrs.ts";
 
 /** Milliseconds in which a mgr takes over and loads its modules, also on a slow node. */
 const failoverMs = 120_000;
@@ -77,7 +78,8 @@ export async function ensureMgrs(
       ruleField: ruleFieldOf(context, "mgr"),
       ...byPlan,
       ...(!input.monsAreDone && { earlier: () => waitOfMons(world, act) }),
-      brokenOsds: () => brokenOsds(world, act),
+      ...waitForBroken(world, mgrType),
+      ...recordChanges(world, act),
       serves: (daemon) =>
         available &&
         (running >= count || daemon === `mgr.${active}` || isMissedOther(world, daemon)),
@@ -94,7 +96,9 @@ export async function ensureMgrs(
     podsOf(world).some((pod) => pod.metadata.labels?.["mgr"] === id && isReady(pod)),
   );
   if (allRun && running >= count) await removeSurplus(world, act, act.ceph, ids);
-  const seen = { ids, running, hasActive: available, rollout, troubles: troublesOf(world, ids) };
+  const unlisted = running < count ? await findUnlistedMgrs(act, podsOf(world), world.now) : [];
+  const troubles = troublesOf(world, ids);
+  const seen = { ids, running, hasActive: available, rollout, troubles, unlisted };
   const outcome = withRejections(
     unlessStalled(outcomeOf(world, seen, input.monsAreDone), rollout),
     "UpdatingMgrs",

@@ -14,6 +14,7 @@ import { requestedMonPort } from "../../daemons/msgr2-only.ts";
 import { nodeAddress } from "../../daemons/pod/node-address.ts";
 import { scaledDown } from "../../daemons/pod/scale.ts";
 import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
+import { keepingRecord } from "../../daemons/rollout/change-record.ts";
 import { followPlan } from "../../daemons/rollout/follow-plan.ts";
 import { whyNotRestart } from "../../daemons/rollout/guards.ts";
 import { rollOut } from "../../daemons/rollout/roll-out.ts";
@@ -29,8 +30,8 @@ import { blocked, done, notYet, waiting } from "../for-steps/outcome.ts";
 import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
-import { brokenOsds } from "../pods/broken-osds.ts";
 import { monType } from "../pods/daemon-types.ts";
+import { recordChanges, waitForBroken } from "../pods/follow-turns.ts";
 import { askToStopMon } from "./ask-to-stop.ts";
 import { changeMons } from "./change.ts";
 import { makingRoom } from "./decide.ts";
@@ -204,9 +205,10 @@ async function bringAbout(
     ) {
       const object = `Deployment ${names.mon(mon.id)}`;
       // the roll-out decides when the mon gets a new image
-      const wanted = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
+      const built = monDeployment(contextOf(mon), mon, imageOfDeployment(found) ?? image, {
         isStopped,
       });
+      const wanted = keepingRecord(built, found);
       const { fields } = monType;
       const endsPod = isStopped && scaledDown(found) === undefined;
       const stops = endsPod ? [{ daemon: `mon.${mon.id}`, wanted, found, fields }] : [];
@@ -238,7 +240,8 @@ async function bringAbout(
         mayChange,
         versions: world.ceph?.versions,
       }),
-      brokenOsds: () => brokenOsds(world, act),
+      ...waitForBroken(world, monType),
+      ...recordChanges(world, act),
       serves: (daemon) => inQuorum.has(daemon.slice("mon.".length)),
       isStuck: (daemon) => hasOtherPorts(world, placed, daemon.slice("mon.".length)),
       mayStop: async (daemon) =>

@@ -135,7 +135,7 @@ export function sayPending(rollout: Rollout<OsdHold>): string {
 export function sayOsdHold(hold: OsdHold): string {
   switch (hold.type) {
     case "lostGoFirst":
-      return `OSDs that went down with an earlier change get this one first: ${hold.lost.map(({ daemon }) => daemon).join(", ")}`;
+      return `OSDs that went down with a change have to come back first: ${hold.lost.map(({ daemon }) => daemon).join(", ")}`;
     case "othersLost": {
       const named = hold.lost.map(({ daemon, trouble }) =>
         trouble === undefined ? daemon : `${daemon} ${sayShortly(explainOsdExit(trouble))}`,

@@ -14,7 +14,8 @@ import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { ClusterEvent } from "../for-steps/reasons.ts";
 import type { DaemonInputs } from "../for-steps/versions.ts";
 import type { World } from "../for-steps/world.ts";
-import { absentMonOf, explainWaitForMon } from "../pods/absent-mon.ts";
+import { explainWaitForMon } from "../pods/absent-mon.ts";
+import { observeTurns } from "../pods/follow-turns.ts";
 import { placementOf } from "../pods/placement.ts";
 import { osdOfDeployment, type PlacedOsd } from "../storage/placed-osd.ts";
 import { storageNodes } from "../storage/storage-nodes.ts";
@@ -200,7 +201,7 @@ export async function ensureOsds(
   await removeLeftovers(world, act, existing, { ...inspected, found, refused });
   return {
     outcome: outcomeOfOsds(findings),
-    additions: await waitForMon(findings, act),
+    additions: waitForMon(findings),
     found: { wanted: wanted.length, up: running.length, dump, isUpdated },
     notes: eventsOf(findings),
     warnings: [
@@ -217,8 +218,8 @@ export async function ensureOsds(
 }
 
 /** The sentence about a change that waits for an absent mon; none without such a change. */
-async function waitForMon({ world, rollout, isDue }: OsdFindings, act: Act): Promise<string[]> {
-  const mon = isDue || rollout.progress === undefined ? undefined : await absentMonOf(world, act);
+function waitForMon({ world, rollout, isDue }: OsdFindings): string[] {
+  const mon = isDue || rollout.progress === undefined ? undefined : observeTurns(world).absentMon;
   return mon === undefined ? [] : [explainWaitForMon("OSDs", mon)];
 }
 

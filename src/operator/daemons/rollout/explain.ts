@@ -22,7 +22,7 @@ export function sayReason<Own>(reason: Held<Own>["why"], sayOwn: (why: Own) => s
   switch (reason.type) {
     case "notItsTurn":
       return sayEarlier(reason.first, reason.part);
-    case "brokenOsd":
+    case "broken":
       return sayBroken(reason.daemon);
     case "paused":
       return "its Deployment is paused; resume its rollout";

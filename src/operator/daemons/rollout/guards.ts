@@ -8,17 +8,11 @@ import { type FitFields, unfitTrouble } from "../trouble/say-misfit.ts";
 import type { Trouble } from "../trouble/trouble.ts";
 import { deletedClaimTrouble } from "./deleted-claim.ts";
 import { refusedPodTrouble } from "./explain-refusal.ts";
-import {
-  type BrokenOsd,
-  type Earlier,
-  type Held,
-  type HoldReason,
-  justChanged,
-  type StopChoice,
-} from "./hold.ts";
+import { type Earlier, type Held, type HoldReason, justChanged, type StopChoice } from "./hold.ts";
 import { orderedPartOf } from "./ordered-part.ts";
 import { isLasting, type PodChange, podRefusals } from "./pod-refusal.ts";
 import { type RestartBlocker, restartBlockers } from "./restart-blockers.ts";
+import { type Change, type DaemonFlags, holdsBack } from "./turns.ts";
 import { untriedNodes } from "./untried-nodes.ts";
 import type { RolloutAct, RolloutWorld } from "./world.ts";
 import { wouldRevert } from "./would-change.ts";
@@ -56,15 +50,15 @@ export interface Turn<Own> {
   readonly excludeEvictions: (daemons: readonly string[]) => Promise<boolean>;
 }
 
-/** The circumstances of some restarts. Without `earlier`, `brokenOsds` and `turn`, no other daemon counts. */
+/** The circumstances of some restarts. Without `earlier`, `suspectsBefore` and `turn`, no other daemon counts. */
 export interface Asking<Own> {
   readonly world: RolloutWorld;
   readonly act: Pick<RolloutAct, "kube" | "live" | "opponentOver">;
   readonly occasion: Occasion;
   /** What has to happen to the types that update before these daemons; undefined if nothing. */
   readonly earlier?: (() => Promise<Earlier | undefined>) | undefined;
-  /** For the types that restart before the OSDs: the OSDs that get a further edit first. */
-  readonly brokenOsds?: (() => Promise<readonly BrokenOsd[]>) | undefined;
+  /** The daemons of later types that a change has taken down, and for which such a change waits. */
+  readonly suspectsBefore?: ((change: Change) => readonly DaemonFlags[]) | undefined;
   readonly turn?: Turn<Own>;
   /** The daemons do not run Ceph's image. */
   readonly hasOwnImage?: boolean | undefined;
@@ -105,7 +99,7 @@ const guards: readonly (readonly [Guard, readonly Occasion[]])[] = [
   [noClientSetsItBack, withNewPod],
   [othersAreBack, ["running", "idle"]],
   [earlierTypesAreDone, ["running", "idle", "agent"]],
-  [noOsdIsBroken, ["running"]],
+  [noLaterTypeIsBroken, ["running"]],
   [configIsReadable, ["running", "agent"]],
   [specFitsANode, withNewPod],
   [nodeTakesThePod, ["running"]],
@@ -207,32 +201,33 @@ async function earlierTypesAreDone<Own>(
 ): Promise<Found<Own>> {
   const first = await earlier?.();
   if (first === undefined) return [];
-  const mayGoAhead = first.cause === "olderFault" || first.cause === "refused";
   return restarts.map(({ daemon, wanted, found }) => {
-    if (!mayGoAhead || found === undefined)
+    if (holdsBack(first, "edit") || found === undefined)
       return held(daemon, { type: "notItsTurn", first }, false);
     const part = orderedPartOf({ wanted, found });
     return part && held(daemon, { type: "notItsTurn", first, part }, false);
   });
 }
 
-/**
- * The OSDs get a new image, keys or network only after these daemons, so those parts go on. So does
- * a revert, which spreads nothing new.
- */
-async function noOsdIsBroken<Own>(
+function noLaterTypeIsBroken<Own>(
   restarts: readonly Restart[],
-  { act, brokenOsds }: Asking<Own>,
-): Promise<Found<Own>> {
-  const [osd] = (await brokenOsds?.()) ?? [];
-  if (osd === undefined) return [];
-  const why = { type: osd.isStarting ? "awaits" : "brokenOsd", daemon: osd.daemon } as const;
+  { act, suspectsBefore }: Asking<Own>,
+): Found<Own> | Promise<Found<Own>> {
+  if (suspectsBefore === undefined) return [];
   return mapSomeAtOnce(
     restarts,
     async ({ daemon, wanted, found }): Promise<Obstacle<Own> | undefined> => {
-      const isEdit = found !== undefined && orderedPartOf({ wanted, found }) === undefined;
-      if (!isEdit || (await wouldRevert(act, { wanted, found }))) return undefined;
-      return { type: "held", held: { daemon, why, needsUser: !osd.isStarting }, isRefused: false };
+      if (found === undefined) return undefined;
+      const change = orderedPartOf({ wanted, found }) === undefined ? "edit" : "ordered";
+      if (suspectsBefore(change).length === 0) return undefined;
+      // only a dry run tells a revert from an edit
+      const isRevert = await wouldRevert(act.kube, { wanted, found });
+      const [suspect] = suspectsBefore(isRevert ? "revert" : change);
+      if (suspect === undefined) return undefined;
+      if (suspect.presence === "starting")
+        return held<Own>(daemon, { type: "awaits", daemon: suspect.daemon }, false);
+      const why = { type: "broken", daemon: suspect.daemon } as const;
+      return { type: "held", held: { daemon, why, needsUser: true }, isRefused: false };
     },
   );
 }

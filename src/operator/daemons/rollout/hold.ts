@@ -5,11 +5,11 @@ import type { OrderedPart } from "./ordered-part.ts";
 
 /** Why the daemons of a type do not have their turn. `type` is the earlier type, such as `osd`. */
 export type EarlierRestart =
-  /** One of its daemons is restarting, or the operator still has to replace its Pod. */
-  | { readonly cause: "restart"; readonly type: string }
+  /** One of its daemons is restarting, or the operator still has to replace the Pod of `daemon`. */
+  | { readonly cause: "restart"; readonly type: string; readonly daemon?: string }
   /** `daemon` has gone away within 5 minutes, without a change of its Deployment. */
   | { readonly cause: "justLeft"; readonly type: string; readonly daemon: string }
-  /** Its change waits for the mon or OSD `daemon`, which a change may have taken down. */
+  /** Its change waits for `daemon`, which a change may have taken down. */
   | { readonly cause: "failed"; readonly type: string; readonly daemon: string }
   /**
    * Its change waits for the mon or OSD `daemon`, whose fault is older than that change. This holds
@@ -22,12 +22,6 @@ export type EarlierRestart =
 /** What has to happen before a type restarts. `unfinished`: an earlier step of this pass. */
 export type Earlier = EarlierRestart | { readonly cause: "unfinished" };
 
-/** An OSD that a change has taken down. While `isStarting`, it may still come back by itself. */
-export interface BrokenOsd {
-  readonly daemon: string;
-  readonly isStarting: boolean;
-}
-
 /**
  * Why a pending change of a daemon has to wait. `Own` is the reason specific to its kind: why a
  * daemon of this type must not be stopped.
@@ -35,8 +29,8 @@ export interface BrokenOsd {
 export type HoldReason<Own> =
   /** `part` is what keeps its change from going ahead of an update that waits. */
   | { readonly type: "notItsTurn"; readonly first: Earlier; readonly part?: OrderedPart }
-  /** A change has taken this OSD down. */
-  | { readonly type: "brokenOsd"; readonly daemon: string }
+  /** A change has taken this daemon of a later type down. */
+  | { readonly type: "broken"; readonly daemon: string }
   /** A user has paused its Deployment. */
   | { readonly type: "paused" }
   /** Ceph refuses the ceph.conf in rook-config-override. */

@@ -10,6 +10,7 @@ import { keepingUsersStop } from "../pod/scale.ts";
 import { podInTheWay } from "../pod/stuck-pods.ts";
 import { keepingUsersSecurity } from "../pod/users-security.ts";
 import { deploymentTrouble } from "../trouble/daemon-trouble.ts";
+import { keepingRecord } from "./change-record.ts";
 import type { RolloutState } from "./decide.ts";
 import { type Lack, lackOf } from "./lack.ts";
 
@@ -33,7 +34,7 @@ export function compared(
   deployments: readonly Stored<Deployment>[],
 ): BuiltDaemon {
   const [found] = named(deployments, built.metadata.name);
-  const wanted = keepingUsersStop(keepingUsersSecurity(built, found), found);
+  const wanted = keepingRecord(keepingUsersStop(keepingUsersSecurity(built, found), found), found);
   const lacks = lackOf(wanted, found);
   return {
     daemon,

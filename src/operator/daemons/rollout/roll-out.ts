@@ -94,7 +94,12 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly changesIdle?: boolean;
   /** What has to happen to the types that update before this one; undefined if nothing. */
   readonly earlier: () => Promise<Earlier | undefined>;
-  readonly brokenOsds?: Asking<Own>["brokenOsds"];
+  readonly suspectsBefore?: Asking<Own>["suspectsBefore"];
+  /** Adds the record to a Deployment that gets another template. `isServing`: its daemon runs. */
+  readonly addRecord?: (
+    change: { readonly wanted: Named<Deployment>; readonly found: Stored<Deployment> },
+    isServing: boolean,
+  ) => Promise<Named<Deployment>>;
   /**
    * Whether the objects on which the roll-out depends are unchanged in the API server since the
    * pass read them. Called before anything is created or changed. If absent, the roll-out lists the
@@ -229,10 +234,12 @@ async function takeTurn<Own>(
     if (!prepared.has(daemon)) await options.prepare?.(daemon);
     prepared.add(daemon);
   };
+  const serving = new Set([...decision.candidates, ...decision.relief]);
   const apply = (daemons: readonly string[]) =>
-    mapSomeAtOnce(among(managed, daemons), (each) =>
-      applyOne(act, each, { ...options, prepare }, unmoved),
-    );
+    mapSomeAtOnce(among(managed, daemons), async (each) => {
+      const recorded = await withItsRecord(each, serving.has(each.daemon), options);
+      await applyOne(act, recorded, { ...options, prepare }, unmoved);
+    });
   const pending = notRolledOut(managed, states, options);
   const progress = progressOf(managed, states, options.goal);
   const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => {
@@ -254,7 +261,7 @@ async function takeTurn<Own>(
 
   const ask = (
     daemons: readonly string[],
-    asking: Pick<Asking<Own>, "occasion" | "brokenOsds" | "turn" | "changeKey">,
+    asking: Pick<Asking<Own>, "occasion" | "suspectsBefore" | "turn" | "changeKey">,
   ) =>
     askGuards(
       // a cure may keep the present image
@@ -310,7 +317,7 @@ async function takeTurn<Own>(
   const rejectedSoFar = rejected.size;
   const running = await ask(isRelief ? decision.relief : decision.candidates, {
     occasion: "running",
-    brokenOsds: options.brokenOsds,
+    suspectsBefore: options.suspectsBefore,
     turn,
   });
   if (rejected.size > rejectedSoFar) return result();
@@ -387,6 +394,17 @@ function unfitOf(restarts: readonly Restart[]): ReadonlyMap<string, Troubled> {
       return trouble === undefined ? [] : [[restart.daemon, troubled(restart, trouble)] as const];
     }),
   );
+}
+
+/** Only a change of the template gets a new record. */
+async function withItsRecord(
+  daemon: BuiltDaemon,
+  isServing: boolean,
+  { addRecord }: Pick<RolloutOptions<unknown>, "addRecord">,
+): Promise<BuiltDaemon> {
+  const { wanted, found, lacks } = daemon;
+  if (addRecord === undefined || found === undefined || lacks !== "template") return daemon;
+  return { ...daemon, wanted: await addRecord({ wanted, found }, isServing) };
 }
 
 /** Applies a daemon's Deployment, and records if it does not change. */

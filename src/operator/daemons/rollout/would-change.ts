@@ -1,14 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  Deployment,
-  hasPredecessor,
-  type Kube,
-  type KubeReader,
-  rejectionOf,
-  type Stored,
-} from "../../../library/kube/index.ts";
+import { Deployment, hasPredecessor, type Kube, rejectionOf } from "../../../library/kube/index.ts";
 import { applier } from "../names.ts";
-import { replicaSetsOf } from "./outage-cause.ts";
+import { digestTemplate, readRecord } from "./change-record.ts";
 
 type PodTemplate = NonNullable<Deployment["spec"]>["template"];
 
@@ -21,30 +14,30 @@ export async function wouldChange(
   kube: Pick<Kube, "apply">,
   { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
 ): Promise<boolean> {
-  // an apply alone does not remove the fields of a predecessor, nor those of an object without
-  // field managers
-  if (hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0)
-    return true;
+  if (isTakenOver(found)) return true;
   const next = await templateAfter(kube, wanted);
   return next !== undefined && !isDeepStrictEqual(next, found.spec?.template);
 }
 
-/** Whether the daemon would get a template back that one of its ReplicaSets still has. */
+/**
+ * Whether the next apply takes the Deployment over. A dry run does not show its whole change: an
+ * apply alone removes neither a predecessor's fields nor those of an object without field managers.
+ */
+export function isTakenOver(found: Deployment): boolean {
+  return hasPredecessor(found, applier) || (found.metadata.managedFields ?? []).length === 0;
+}
+
+/** Whether the daemon would get the template back that it had before the roll-out. */
 export async function wouldRevert(
-  { kube, live }: { readonly kube: Pick<Kube, "apply">; readonly live: Pick<KubeReader, "list"> },
-  { wanted, found }: { readonly wanted: Deployment; readonly found: Stored<Deployment> },
+  kube: Pick<Kube, "apply">,
+  { wanted, found }: { readonly wanted: Deployment; readonly found: Deployment },
 ): Promise<boolean> {
-  const next = await templateAfter(kube, wanted);
-  if (next === undefined) return false;
-  return (await replicaSetsOf(live, found)).some(({ spec }) => {
-    const { "pod-template-hash": _hash, ...labels } = spec?.template?.metadata?.labels ?? {};
-    const metadata = { ...spec?.template?.metadata, labels };
-    return isDeepStrictEqual(next, { ...spec?.template, metadata });
-  });
+  const digest = readRecord(found)?.digest;
+  return digest !== undefined && digest === digestTemplate(await templateAfter(kube, wanted));
 }
 
 /** The template that the API server would store, by a dry run; undefined if it rejects the Deployment. */
-async function templateAfter(
+export async function templateAfter(
   kube: Pick<Kube, "apply">,
   wanted: Deployment,
 ): Promise<PodTemplate | undefined> {

@@ -1,8 +1,8 @@
 import { ranksOf } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { hasServed } from "../../daemons/daemon-state.ts";
 import { isSettled } from "../../daemons/pod/pods.ts";
 import { deploymentTrouble } from "../../daemons/trouble/daemon-trouble.ts";
 import type { Trouble } from "../../daemons/trouble/trouble.ts";
-import { hasServed } from "../../reconciler/health/spare-daemons.ts";
 import { mdsType } from "./daemon-type.ts";
 import type { View, World } from "./observe.ts";
 

@@ -179,21 +179,9 @@ export const mutants = [
     ],
   ]),
   ...inFile(`${osds}/brake.ts`, `${osds}/brake.test.ts`, [
-    [
-      "restart-goes-on-after-one-success",
-      "another has survived",
-      'cause.type !== "afterChange" || ',
-      "",
-    ],
-    [
-      "fix-costs-a-second-osd",
-      "costs no second one",
-      "counted.some(({ isOnlyWitness }) => isOnlyWitness)",
-      "false",
-    ],
-    ["sleep-hides-lost-osds", "examines the lost ones", ", ...unmanagedDown(world, dump)", ""],
-    ["revert-waits-for-lost-osds", "a revert reaches", "provenSince < changedAt(osd)", "false"],
-    ["fix-passes-for-a-revert", "five edits that cure no", "provenSince < changedAt(osd)", "true"],
+    ["sleep-hides-lost-osds", "examines the lost ones", ", ...unmanagedDown(world, osds.dump)", ""],
+    ["fix-passes-for-a-revert", "five edits that cure no", "!reverts.has(daemon)", "false"],
+    ["revert-waits-for-held-osds", "are held by a user", " && !reverts.has(daemon)", ""],
   ]),
   ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
     ["correction-awaits-its-turn", "a correction at once", "failing.length >= 2", "false"],

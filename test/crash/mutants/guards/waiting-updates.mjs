@@ -4,7 +4,8 @@ const engine = "src/operator/daemons/rollout";
 const degraded = "test/degraded/degraded.test.ts";
 const store = "src/operator/kinds/ceph-object-store";
 const mons = "src/operator/cluster/mon";
-const broken = "src/operator/cluster/pods/broken-osds";
+const broken = "src/operator/cluster/pods/follow-turns";
+const search = "test/search/rollout.test.ts";
 const mirrorTest = "src/operator/kinds/ceph-rbd-mirror/rbd-mirror.test.ts";
 const filesystem = "src/operator/kinds/ceph-filesystem";
 
@@ -17,31 +18,48 @@ export const mutants = [
   ...inFile(`${filesystem}/refused-update.ts`, `${filesystem}/refused-update.test.ts`, [
     ["ranks-go-before-a-failing-trial", "cannot pull", 'occasion: "running"', 'occasion: "cure"'],
   ]),
-  ...inFile(`${engine}/older-fault.ts`, `${engine}/older-fault.test.ts`, [
-    ["bad-change-passes-for-an-old-fault", "others lack", "? isUnderWay :", "? false :"],
-  ]),
-  ...inFile(`${engine}/outage-cause.ts`, `${engine}/older-fault.test.ts`, [
+  ...inFile(`${engine}/turns.ts`, search, [
     [
-      "last-mon-fails-unnoticed",
-      "since its change",
-      "return followsChange ? {",
-      "return false ? {",
+      "bad-change-takes-a-third-osd",
+      "three edits of",
+      "const mostLost = 2;",
+      "const mostLost = 3;",
     ],
-    ["creation-counts-as-a-change", "is new", "!change.isFirst &&", ""],
     [
       "fix-hides-a-bad-change",
-      "followed a change",
-      "followsChange && !haveOthersGoneOn(change.at)",
-      "false",
+      "three edits of",
+      "return isSuspect({ ...daemon, isReverted: false })",
+      "return false",
     ],
-    ["doubt-passes-for-an-old-fault", "may not read", '"other" : "unknown"', '"other" : "other"'],
-    ["revert-hides-a-bad-change", "followed a revert", "isLast || isNextDated", "true"],
     [
-      "dead-node-passes-for-a-change",
-      "a dead node",
-      "isOnLostNode && (lacksChange || !isUnchanged)",
+      "bad-change-passes-for-an-old-fault",
+      "two edits of any",
+      "failed === undefined ? (absentMon ?? absentOsd) : undefined",
+      'daemons.find(({ presence }) => presence === "down")',
+    ],
+    [
+      "earlier-edit-passes-for-a-survivor",
+      "two edits of any",
+      "other.generation >= generation",
+      "true",
+    ],
+    ["dead-disk-holds-the-mons", "two edits and a fault", " && !excused.has(each)", ""],
+    [
+      "older-outage-is-blamed-on-a-change",
+      "two faults",
+      'daemon.before === "serving" || isInDoubt',
+      "daemon.before !== undefined || isInDoubt",
+    ],
+    [
+      "drain-is-blamed-on-a-change",
+      "two faults",
+      'daemon.lacks !== undefined && daemon.template === "hasRun"',
       "false",
     ],
+    ["image-goes-ahead-of-the-mons", "two faults", 'change === "ordered" || !mayLast', "!mayLast"],
+  ]),
+  ...inFile(`${engine}/turns.ts`, "src/operator/cluster/osd/rollout/brake.test.ts", [
+    ["lost-record-frees-a-bad-change", "records are lost", " || isInDoubt(daemon)", ""],
   ]),
   ...inFile(`${engine}/guards.ts`, degraded, [
     [
@@ -71,21 +89,16 @@ export const mutants = [
     [
       "fix-spreads-to-the-mons",
       "five further",
-      '[noOsdIsBroken, ["running"]]',
-      "[noOsdIsBroken, []]",
+      '[noLaterTypeIsBroken, ["running"]]',
+      "[noLaterTypeIsBroken, []]",
     ],
     [
       "broken-osd-holds-the-network",
       "new network settings",
-      " && orderedPartOf({ wanted, found }) === undefined",
-      "",
+      '=== undefined ? "edit" : "ordered"',
+      '=== undefined ? "edit" : "edit"',
     ],
-    [
-      "held-osd-holds-a-revert",
-      "has the label",
-      " || (await wouldRevert(act, { wanted, found }))",
-      "",
-    ],
+    ["held-osd-holds-a-revert", "has the label", 'isRevert ? "revert" : change', "change"],
   ]),
   ...inFile(`${engine}/decide.ts`, `${engine}/decide.test.ts`, [
     [
@@ -96,22 +109,17 @@ export const mutants = [
     ],
     ["halted-paused-daemon-is-changed", "a paused one", "state.isPaused !== true &&", ""],
   ]),
-  ...inFile(`${engine}/older-fault.ts`, `${broken}.test.ts`, [
+  ...inFile(`${engine}/observe-flags.ts`, `${broken}.test.ts`, [
+    ["dead-node-holds-the-mons", "node that has died", "if (lostNode !== undefined)", "if (false)"],
+    ["quota-holds-its-remedy", "frees the quota", "creationFailure(found) !== undefined", "false"],
+    ["full-node-holds-its-remedy", "makes room", "return isUnschedulable ?", "return false ?"],
+  ]),
+  ...inFile(`${engine}/observe-flags.ts`, "src/operator/cluster/osd/rollout/brake.test.ts", [
     [
-      "dead-disk-holds-the-mons",
-      "soon after a change",
-      " || hasSurvivor(serving, cause.changedAt)",
-      "",
-    ],
-    ["dead-disk-holds-a-begun-edit", "had begun", "= hasNoFurtherEdit || ", "= "],
-    ["dead-node-holds-the-mons", "node that has died", " || hasLostNode(found, seen)", ""],
-    ["quota-holds-its-remedy", "frees the quota", " || creationFailure(found) !== undefined", ""],
-    ["full-node-holds-its-remedy", "makes room", "isUnschedulable || ", ""],
-    [
-      "broken-osd-holds-a-revert",
-      "a revert reaches",
-      'if (cause.type !== "latestChange" && cause.type !== "earlierChange") return [];',
-      'if (cause.type === "unknown") return [{ daemon, isStarting: false, changedAt: seen.now }]; if (!("changedAt" in cause)) return [];',
+      "revert-clears-no-dead-disk",
+      "lost ones stay down",
+      "{ before, generation, isReverted }",
+      "{ before, generation }",
     ],
   ]),
   ...inFile("src/operator/cluster/osd/rollout/roll-out.ts", `${broken}.test.ts`, [

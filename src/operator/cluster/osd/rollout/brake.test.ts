@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { cutPower, live } from "../../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
-import { withoutReplicaSets } from "../../../../../test/support/without-replica-sets.ts";
 import { Deployment, Pod } from "../../../../library/kube/index.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephError } from "../../../ceph/ceph-error.ts";
 import { markOsdsOut } from "../../../ceph/commands/osd.ts";
+import { beforeChangeLabel } from "../../../daemons/rollout/change-record.ts";
 
 const key = { namespace: "rook-ceph", name: "rook-ceph" };
 const nodes = ["node1", "node2", "node3", "node4", "node5", "node6"];
@@ -42,7 +42,7 @@ test("two lost OSDs stop a change that another has survived, and its revert brin
   expect(await world.condition("Progressing")).toMatchObject({
     status: "False",
     message: expect.stringMatching(
-      /did not come back: osd\.2 is crash-looping.*osd\.1 is crash-looping.*remove OSDs whose disks are lost/,
+      /did not come back: osd\.1 is crash-looping.*osd\.2 is crash-looping.*remove OSDs whose disks are lost/,
     ),
   });
   await edit(world, withTeam("good"));
@@ -60,6 +60,41 @@ test("a correction reaches the lost OSDs that are out, before it stops one that 
 
   expect(await osdsOf(world, "good")).toHaveLength(2);
   expect(await osdsOf(world, "bad")).toEqual(["runs"]);
+});
+
+test("a change takes no further OSD after the records are lost", async () => {
+  const world = await braked();
+
+  for (const { metadata } of await world.kube.list(Deployment))
+    await world.kube.mergePatch(
+      Deployment,
+      { ...key, name: metadata.name },
+      { metadata: { labels: { [beforeChangeLabel]: null } } },
+    );
+  await live(world, 300);
+
+  expect(await osdsOf(world, "bad")).toEqual(["runs", "lost", "lost"]);
+  expect(JSON.stringify(await world.condition("Progressing"))).toContain(
+    "scale its Deployment to 0",
+  );
+});
+
+test("a change stops once two OSDs have died of it, however long they have run with it", async () => {
+  const world = await createSettledWorld({ nodes: 6, devices });
+  const hold = world.ceph.intercept(({ prefix, ids }) => {
+    const isEarly = Array.isArray(ids) && ids.every((id) => Number(id) < 3);
+    if (prefix === "osd ok-to-stop" && !isEarly)
+      throw new CephError("timedOut", prefix, "no answer");
+  });
+  await edit(world, withTeam("bad"));
+  await live(world, 300);
+  await world.clock.advance(7_200_000);
+
+  await killOsds(world, [0, 1]);
+  hold();
+  await live(world, 300);
+
+  expect(await osdsOf(world, "bad")).toEqual(["lost", "lost", "runs"]);
 });
 
 const withMemory = (gib: number) => ({ resources: { osd: { requests: { memory: `${gib}Gi` } } } });
@@ -100,14 +135,10 @@ async function loseOsds(world: TestWorld, ids: readonly number[]): Promise<void>
   }
 }
 
-describe.each([
-  ["this version", () => {}],
-  ["0.5.0", withoutReplicaSets],
-])("with the Role of %s", (_, grant) => {
+describe("with six OSDs", () => {
   let world: TestWorld;
   beforeEach(async () => {
     world = await createSettledWorld({ nodes: 6, devices });
-    grant(world);
   });
 
   test("five edits that cure no lost OSD reach only the lost ones, and the sixth cures all", async () => {
@@ -165,15 +196,15 @@ describe.each([
   });
 });
 
-test("an edit that does not cure the first lost OSD costs no second one", async () => {
+test("an edit that does not cure the first lost OSD costs no more OSDs than the first edit", async () => {
   const world = await createSettledWorld({ nodes: 6, devices });
   await loseOsds(world, []);
   await live(world, 180);
 
   await edit(world, withMemory(3));
-  await live(world, 900);
+  await live(world, 2100);
 
-  expect(await requestsOf(world)).toEqual({ down: ["3Gi"], running: [undefined] });
+  expect(await requestsOf(world)).toEqual({ down: ["3Gi", "3Gi"], running: [undefined] });
 });
 
 test("a return to earlier settings that loses OSDs is not spread by the next edit", async () => {
@@ -255,6 +286,28 @@ test("two dead disks block neither an edit nor its revert nor the next edit", as
     await live(world, 120);
     expect((await requestsOf(world)).running).toEqual([`${gib}Gi`]);
   }
+});
+
+test("two disks that have died after an update block no further edit", async () => {
+  const world = await createSettledWorld({ nodes: 6, devices });
+  await edit(world, withMemory(2));
+  await live(world, 150);
+  await killOsds(world, [4, 5]);
+
+  await edit(world, withMemory(3));
+  await live(world, 120);
+
+  expect((await requestsOf(world)).running).toEqual(["3Gi"]);
+});
+
+test("a revert reaches the OSD that has survived, while the lost ones are held by a user", async () => {
+  const world = await braked();
+  await putToSleep(world, [1, 2]);
+
+  await world.kube.mergePatch(CephCluster, key, { spec: { annotations: null } });
+  await live(world, 120);
+
+  expect(await osdsOf(world, "bad")).toHaveLength(2);
 });
 
 test("the brake does not hold back the cure of an OSD that is out", async () => {

@@ -1,26 +1,17 @@
-// Ceph allows the next stop as soon as it has copied the data of a lost OSD. So without this brake,
-// a change that OSDs do not survive would take one after another, and so would each attempt at a fix.
+// Keeps a change from further OSDs if others have not come back from it. turns.ts has the rule.
 
-import type { Deployment, Stored } from "../../../../library/kube/index.ts";
-import { type OsdMap, osdMapTime } from "../../../ceph/commands/osd.ts";
-import { startsWithinMs, stateOf } from "../../../daemons/daemon-state.ts";
+import type { Deployment, Named, Stored } from "../../../../library/kube/index.ts";
+import type { OsdMap } from "../../../ceph/commands/osd.ts";
+import { startsWithinMs } from "../../../daemons/daemon-state.ts";
 import { mapSomeAtOnce } from "../../../daemons/in-portions.ts";
 import { named } from "../../../daemons/lookups.ts";
 import { appliedAt } from "../../../daemons/pod/pods.ts";
-import {
-  groupsOf,
-  isChanged,
-  isProven,
-  type RolloutState,
-} from "../../../daemons/rollout/decide.ts";
-import { statesOf } from "../../../daemons/rollout/observe.ts";
-import {
-  causeOf,
-  hasLostNode,
-  hasSurvivor,
-  mostLost,
-  type OutageCause,
-} from "../../../daemons/rollout/outage-cause.ts";
+import { readRecord } from "../../../daemons/rollout/change-record.ts";
+import { isChanged, type RolloutState } from "../../../daemons/rollout/decide.ts";
+import { compared, statesOf } from "../../../daemons/rollout/observe.ts";
+import { flagsOf } from "../../../daemons/rollout/observe-flags.ts";
+import { type Change, type DaemonFlags, decideTurns } from "../../../daemons/rollout/turns.ts";
+import { wouldRevert } from "../../../daemons/rollout/would-change.ts";
 import type { Act } from "../../for-steps/act.ts";
 import { names } from "../../for-steps/names.ts";
 import type { World } from "../../for-steps/world.ts";
@@ -30,103 +21,92 @@ import type { OsdHold } from "./hold.ts";
 /** Maximum number of OSDs that are named. */
 const mostNamed = 3;
 
-/** An OSD on a Ready node costs two requests, so only so many are checked: the last to go down. */
-const mostChecked = 20;
+/** It costs a dry run to recognize a revert, so a pass tries only so many OSDs. */
+const mostTried = 20;
 
-/** An OSD that is down, possibly because of a change. */
-interface LostOsd {
-  readonly state: RolloutState;
-  readonly cause: OutageCause;
-  /** No other OSD has survived the change that took it down, and a further edit has followed. */
-  readonly isOnlyWitness: boolean;
+const { type, updateTurn: turn } = osdType;
+
+/** The OSDs of a roll-out. */
+export interface RollingOsds {
+  readonly states: readonly RolloutState[];
+  readonly dump: OsdMap;
+  /** Builds the Deployment that an OSD should have now. */
+  readonly build: (daemon: string) => Named<Deployment> | undefined;
 }
 
 /** The OSDs that keep their Pods, because others did not come back after a change. */
 export async function brakedOsds(
   world: World,
   act: Act,
-  states: readonly RolloutState[],
-  dump: OsdMap,
+  osds: RollingOsds,
 ): Promise<Map<string, OsdHold>> {
+  const down = [...osds.states.filter(({ serves }) => !serves), ...unmanagedDown(world, osds.dump)];
+  const { suspectsBefore } = decideTurns(down.flatMap((state) => flagsOfDown(world, state) ?? []));
+  const byName = new Map(down.map((state) => [state.daemon, state]));
+  const holdOf = (change: Change, freesQuota: boolean) => {
+    const suspects = suspectsBefore({ type, turn, change, freesQuota }).slice(0, mostNamed);
+    const lost = suspects.flatMap(({ daemon }) => byName.get(daemon) ?? []);
+    return lost.length === 0 ? undefined : holdFor(world, lost);
+  };
+  const ofEdit = holdOf("edit", false);
+  if (ofEdit === undefined) return new Map();
+
+  const ofRelief = holdOf("edit", true);
+  const ofRevert = holdOf("revert", false);
+  const reverts = ofRevert === undefined ? await findReverts(world, act, osds) : new Set();
   const holds = new Map<string, OsdHold>();
-  const down = await lostOsds(world, act, states, dump);
-  if (down.length === 0) return holds;
-  const changedAt = ({ daemon }: RolloutState) => appliedAt(deploymentOf(world, daemon)) ?? 0;
-  for (const alike of groupsOf(states)) {
-    // other groups count too, or a bad release would cost two OSDs of each set. But one that has
-    // run with its change for long counts only if no OSD of its group has survived that change.
-    const suspects = isProven(alike) ? [] : alike;
-    const lost = down.filter(
-      ({ state, cause }) => cause.type !== "afterChange" || suspects.includes(state),
-    );
-    const provenSince = alike
-      .filter((each) => isChanged(each) && each.isBack)
-      .reduce((first, each) => Math.min(first, changedAt(each)), Number.POSITIVE_INFINITY);
-    for (const osd of alike) {
-      // another OSD has run the wanted template since before this one got its own
-      const isRevert = provenSince < changedAt(osd);
-      const counted = lost.filter(
-        ({ state, cause }) =>
-          !(isRevert && cause.type !== "latestChange") && !(osd.freesQuota && state.lacksQuota),
-      );
-      if (counted.length >= mostLost || counted.some(({ isOnlyWitness }) => isOnlyWitness))
-        holds.set(osd.daemon, holdFor(world, counted.slice(0, mostNamed)));
-    }
+  for (const { daemon, freesQuota = false } of osds.states) {
+    const hold = freesQuota ? ofRelief : ofEdit;
+    if (hold !== undefined && !reverts.has(daemon)) holds.set(daemon, hold);
   }
   return holds;
 }
 
-/** While the lost OSDs get or try a further edit, no user has to act. */
-function holdFor(world: World, counted: readonly LostOsd[]): OsdHold {
-  const isTrying = ({ state, cause }: LostOsd) => {
+/** Only Ceph knows that an OSD with a ready Pod is down. */
+function flagsOfDown(world: World, state: RolloutState): DaemonFlags | undefined {
+  const found = deploymentOf(world, state.daemon);
+  if (found === undefined) return undefined;
+  const flags = flagsOf(found, world);
+  return {
+    ...flags,
+    daemon: state.daemon,
+    type,
+    turn,
+    presence: flags.presence === "up" ? "down" : flags.presence,
+    change: isChanged(state) ? undefined : "edit",
+  };
+}
+
+/** Some of the running OSDs that would get the template back that they had before the roll-out. */
+async function findReverts(
+  world: World,
+  act: Act,
+  { states, build }: RollingOsds,
+): Promise<ReadonlySet<string>> {
+  const hasDigest = (daemon: string) => {
+    const found = deploymentOf(world, daemon);
+    return found !== undefined && readRecord(found)?.digest !== undefined;
+  };
+  const tried = states
+    .filter((state) => state.serves && !isChanged(state) && hasDigest(state.daemon))
+    .slice(0, mostTried);
+  const reverts = await mapSomeAtOnce(tried, async ({ daemon }) => {
+    const built = build(daemon);
+    const { wanted, found } = built ? compared(daemon, built, world.deployments) : {};
+    return wanted && found && (await wouldRevert(act.kube, { wanted, found })) ? [daemon] : [];
+  });
+  return new Set(reverts.flat());
+}
+
+/** While the lost OSDs get or try a change, no user has to act. */
+function holdFor(world: World, lost: readonly RolloutState[]): OsdHold {
+  const isTrying = (state: RolloutState) => {
     if (world.unmanaged.has(state.daemon) || state.isPaused === true) return false;
     if (!isChanged(state)) return state.isRejected !== true;
     const isNew = world.now - (appliedAt(deploymentOf(world, state.daemon)) ?? 0) < startsWithinMs;
-    return cause.type !== "latestChange" && isNew && state.trouble === undefined;
+    return isNew && state.trouble === undefined;
   };
-  const lost = counted.map(({ state }) => state);
-  return { type: counted.some(isTrying) ? "lostGoFirst" : "othersLost", lost };
-}
-
-/** The last to go down come first. Only Ceph knows since when an OSD with a ready Pod is down. */
-async function lostOsds(
-  world: World,
-  act: Act,
-  states: readonly RolloutState[],
-  dump: OsdMap,
-): Promise<LostOsd[]> {
-  const epochs = new Map(dump.osds.map(({ osd, down_at }) => [`osd.${osd}`, down_at]));
-  const away = [...states, ...unmanagedDown(world, dump)]
-    .filter((state) => !state.serves)
-    .flatMap((state) => {
-      const found = deploymentOf(world, state.daemon);
-      // an OSD that was never up has epoch 0
-      const epoch = epochs.get(state.daemon) ?? 0;
-      return found === undefined || epoch === 0 ? [] : [{ state, found, epoch }];
-    })
-    .toSorted((a, b) => b.epoch - a.epoch);
-  if (away.length === 0 || world.ceph === undefined) return [];
-  const serving = states.flatMap(
-    ({ daemon, isBack }) => (isBack && deploymentOf(world, daemon)) || [],
-  );
-  const onLostNodes = new Set(away.filter(({ found }) => hasLostNode(found, world)));
-  const checked = [
-    ...away.filter((each) => !onLostNodes.has(each)).slice(0, mostChecked),
-    ...onLostNodes,
-  ];
-  const judged = await mapSomeAtOnce(checked, async (osd) => {
-    const { state, found, epoch } = osd;
-    const byCeph = onLostNodes.has(osd)
-      ? undefined
-      : await osdMapTime(act.ceph, epoch, { signal: act.signal });
-    const since = byCeph ?? stateOf(found, world).awaySince;
-    if (since === undefined) return [];
-    const outage = { found, since, lacksChange: !isChanged(state) };
-    const cause = await causeOf(act.live, outage, { ...world, serving });
-    const isOnlyWitness = cause.type === "earlierChange" && !hasSurvivor(serving, cause.changedAt);
-    return cause.type === "other" ? [] : [{ state, cause, isOnlyWitness }];
-  });
-  return judged.flat();
+  return { type: lost.some(isTrying) ? "lostGoFirst" : "othersLost", lost };
 }
 
 /** The roll-out leaves out OSDs that sleep or have the label, but a change may have taken them down. */

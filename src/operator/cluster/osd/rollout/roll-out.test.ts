@@ -48,7 +48,10 @@ async function batchesUntil(
     await world.reconcile(key);
     const changed = world.kube.writes().slice(before);
     const osds = changed
-      .filter(({ kind, name }) => kind === "Deployment" && name.includes("-osd-"))
+      .filter(
+        ({ verb, kind, name }) =>
+          verb === "apply" && kind === "Deployment" && name.includes("-osd-"),
+      )
       .map(({ name }) => name.replace("rook-ceph-", ""));
     if (osds.length > 0) batches.push(osds);
     if (ends(await messageOf(world))) return batches;

@@ -31,8 +31,8 @@ import { closeBudgetForStop } from "../../for-steps/close-budget.ts";
 import { apps, names } from "../../for-steps/names.ts";
 import type { DaemonInputs } from "../../for-steps/versions.ts";
 import type { World } from "../../for-steps/world.ts";
-import { brokenOsds } from "../../pods/broken-osds.ts";
 import { osdType } from "../../pods/daemon-types.ts";
+import { observeTurns, recordChanges } from "../../pods/follow-turns.ts";
 import { ruleFieldOf } from "../../pods/rule-field.ts";
 import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
 import { batchDomain, bucketOf } from "../../storage/batch-domain.ts";
@@ -43,7 +43,7 @@ import { unhealthyPgs } from "../../storage/unhealthy-pgs.ts";
 import { osdDeployment, osdsPerNode } from "../build.ts";
 import { chooseOsds } from "../devices/choose.ts";
 import { fieldsOfOsd } from "../trouble.ts";
-import { brakedOsds, deploymentOf } from "./brake.ts";
+import { brakedOsds, deploymentOf, type RollingOsds } from "./brake.ts";
 import type { OsdHold } from "./hold.ts";
 
 /**
@@ -112,19 +112,18 @@ export async function rollOutOsds(
     mayChange,
     versions: world.ceph?.versions,
   });
+  const builders = new Map(built.map((each) => [each.daemon, each.build]));
+  const build = (daemon: string) => builders.get(daemon)?.(followed.imageFor(daemon));
   const stuck = await findStuck(world, act, dump, (id) => {
-    const daemon = built.find((each) => each.daemon === `osd.${id}`);
-    return (
-      daemon !== undefined &&
-      isOutdated(world, daemon.daemon, daemon.build(followed.imageFor(daemon.daemon)))
-    );
+    const deployment = build(`osd.${id}`);
+    return deployment !== undefined && isOutdated(world, `osd.${id}`, deployment);
   });
   const moved = findMoved(world, wanted);
   // the mons and mgrs wait for these OSDs, so even those that are out must not wait for their turn
-  const broken = mayChange ? [] : await brokenOsds(world, act);
+  const broken = mayChange ? [] : observeTurns(world).broken;
   const urgent = new Set([
     ...stuck,
-    ...broken.flatMap((osd) => (osd.isStarting ? [] : osd.daemon)),
+    ...broken.flatMap((osd) => (osd.presence === "starting" ? [] : osd.daemon)),
   ]);
   const due = new Set(
     wanted.filter((osd) => withNextKey(osd, rotation) !== osd).map(({ id }) => `osd.${id}`),
@@ -133,6 +132,7 @@ export async function rollOutOsds(
     type: osdType,
     ruleField: ruleFieldOf(context, "osd"),
     ...followed,
+    ...recordChanges(world, act),
     serves: (daemon) => up.has(daemon),
     isAwaited: (daemon) => isIn.has(daemon),
     isStuck: (daemon) => (urgent.has(daemon) && !lockedOut.has(daemon)) || moved.has(daemon),
@@ -147,7 +147,7 @@ export async function rollOutOsds(
       if (osd !== undefined) await nextLockboxKey(act, osd, rotation);
     },
     choose: (candidates, states) =>
-      choose(world, act, { candidates, states, wanted, dump, lockedOut }),
+      choose(world, act, { candidates, states, wanted, dump, lockedOut, build }),
     excludeEvictions: (batch) =>
       closeBudgetForStop(world, act, { name: names.osdBudget, app: apps.osd }, batch),
   });
@@ -186,9 +186,8 @@ async function nextLockboxKey(
   await authCommitPending(act.ceph, user);
 }
 
-interface Choosing extends Pick<RolloutInput, "wanted" | "dump" | "lockedOut"> {
+interface Choosing extends Pick<RolloutInput, "wanted" | "lockedOut">, RollingOsds {
   readonly candidates: readonly string[];
-  readonly states: readonly RolloutState[];
 }
 
 const awaitsCure = ({ lacks, serves, trouble }: RolloutState): boolean =>
@@ -197,7 +196,7 @@ const awaitsCure = ({ lacks, serves, trouble }: RolloutState): boolean =>
 async function choose(world: World, act: Act, asked: Choosing): Promise<StopChoice<OsdHold>> {
   const neverOkToStop = new Map<string, OsdHold>([
     ...[...asked.lockedOut].map((daemon) => [daemon, { type: "passphrase" }] as const),
-    ...(await brakedOsds(world, act, asked.states, asked.dump)),
+    ...(await brakedOsds(world, act, asked)),
   ]);
   const choosing = {
     ...asked,

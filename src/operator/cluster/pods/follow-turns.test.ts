@@ -3,12 +3,12 @@ import { exampleFilesystem } from "../../../../test/support/example-filesystem.t
 import { runFor } from "../../../../test/support/go-back.ts";
 import { cutPower, keyOf, request } from "../../../../test/support/mon-world.ts";
 import { createSettledWorld, type TestWorld } from "../../../../test/support/test-world.ts";
-import { withoutReplicaSets } from "../../../../test/support/without-replica-sets.ts";
 import { Deployment, Pod, ResourceQuota } from "../../../library/kube/index.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
 import { markOsdsOut } from "../../ceph/commands/osd.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import { readRecord } from "../../daemons/rollout/change-record.ts";
 
 const threeDevices = { node1: ["sdb"], node2: ["sdb"], node3: ["sdb"] };
 const devices = { ...threeDevices, node4: ["sdb"] };
@@ -77,22 +77,15 @@ describe("while an edit has crashed an OSD", () => {
     expect(await daemonsWith(world, "good-team")).toHaveLength(9);
   });
 
-  test.each([
-    ["this version", () => {}],
-    ["0.5.0", withoutReplicaSets],
-  ])(
-    "a revert reaches the mons and mgrs beside a dead disk, with the Role of %s",
-    async (_, grant) => {
-      const world = await brokenByEdit();
-      grant(world);
-      await killDisk(world, "0");
+  test("a revert reaches the mons and mgrs beside a dead disk", async () => {
+    const world = await brokenByEdit();
+    await killDisk(world, "0");
 
-      await edit(world, { annotations: null });
-      await runFor(world, 300, 20);
+    await edit(world, { annotations: null });
+    await runFor(world, 300, 20);
 
-      expect(await daemonsWith(world, "bad-team")).toEqual([]);
-    },
-  );
+    expect(await daemonsWith(world, "bad-team")).toEqual([]);
+  });
 
   test.each([
     ["has the label", { metadata: { labels: { [doNotReconcileLabel]: "" } } }, null],
@@ -152,6 +145,40 @@ describe("while an edit has crashed an OSD", () => {
   });
 });
 
+test("a mgr that an edit has crashed gets a further edit before the mons", async () => {
+  const world = await createSettledWorld({ nodes: 4, devices });
+  world.sim.faults.onStart(({ metadata: { annotations } }) =>
+    annotations?.["team"] === "bad-team" ? { type: "crash", exitCode: 1 } : undefined,
+  );
+  await edit(world, { annotations: { mgr: { team: "bad-team" } } });
+  await runFor(world, 420, 20);
+
+  await edit(world, withTier("tier-1"));
+  await runFor(world, 90, 30);
+
+  expect(await daemonsWith(world, "tier-1")).toEqual(await daemonsWith(world, "bad-team"));
+  expect(JSON.stringify(await world.condition("Ready"))).toMatch(
+    /waits: mgr\.\w has not come back/,
+  );
+});
+
+describe("the record of a change", () => {
+  const recorded = async ({ kube }: TestWorld) =>
+    (await kube.list(Deployment)).flatMap((each) =>
+      readRecord(each) === undefined ? [] : [each.metadata.name.replace("rook-ceph-", "")],
+    );
+
+  test("stays while the roll-out stands still, and goes when it has ended", async () => {
+    const world = await brokenByEdit();
+    expect((await recorded(world)).toSorted()).toEqual([...monsAndMgrs, "osd-0"]);
+
+    await edit(world, { annotations: { all: { team: "good-team" } } });
+    await runFor(world, 420, 20);
+
+    expect(await recorded(world)).toEqual([]);
+  });
+});
+
 async function killDisk(world: TestWorld, id: string): Promise<void> {
   world.sim.faults.onStart(({ metadata }) =>
     metadata.labels?.["ceph-osd-id"] === id ? { type: "crash", exitCode: 1 } : undefined,
@@ -168,12 +195,8 @@ describe("the mons and mgrs get an edit", () => {
     expect(await daemonsWith(world, "tier-1")).toEqual(expect.arrayContaining(monsAndMgrs));
   }
 
-  test.each([
-    ["this version", () => {}],
-    ["0.5.0", withoutReplicaSets],
-  ])("beside a dead disk, with the Role of %s", async (_, grant) => {
+  test("beside a dead disk", async () => {
     const world = await createSettledWorld({ nodes: 4, devices });
-    grant(world);
     await killDisk(world, "3");
 
     await expectEditToGoOn(world);
@@ -188,13 +211,33 @@ describe("the mons and mgrs get an edit", () => {
     await expectEditToGoOn(world);
   });
 
-  test("that had begun when a disk died, although its OSD has got that edit since", async () => {
+  test.each([-300, -45, -15, 0, 2, 45])(
+    "and so do all OSDs, if a disk dies %i s after the edit",
+    async (seconds) => {
+      const timing = { startMs: 5000, readyMs: 10_000, stopMs: 2000 };
+      const world = await createSettledWorld({ nodes: 4, devices, timing });
+      const acts = [() => edit(world, withTier("tier-1")), () => killDisk(world, "3")];
+      const [first, second] = seconds < 0 ? acts.toReversed() : acts;
+      await first?.();
+      await runFor(world, Math.abs(seconds), 15);
+      await second?.();
+
+      await runFor(world, 240, 15);
+      await runFor(world, 1260, 60);
+
+      expect(await daemonsWith(world, "tier-1")).toHaveLength(9);
+    },
+  );
+
+  test("that had begun when a disk died, also if the CephCluster gets a label afterwards", async () => {
     const world = await createSettledWorld({ nodes: 4, devices });
     await world.clock.advance(3_600_000);
     await edit(world, withTier("tier-1"));
     await runFor(world, 2, 2);
     await killDisk(world, "3");
+    await runFor(world, 20, 20);
 
+    await world.kube.mergePatch(CephCluster, request, { metadata: { labels: { synced: "1" } } });
     await runFor(world, 900, 20);
 
     expect(await daemonsWith(world, "tier-1")).toHaveLength(9);

@@ -23,6 +23,8 @@ export interface Mask {
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const address = /\b\d{1,3}(?:\.\d{1,3}){3}\b|\bfd00:[0-9a-f:]*[0-9a-f]\b/g;
 const time = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|\+0000)|\b\d\d:\d\d:\d\dZ/g;
+/** In the record of a change. A template has addresses and ids, which chance decides. */
+const digestOfTemplate = /(?<=\bserving\.\d+\.)[0-9a-f]{12}\b/g;
 
 /** A mask for what is there now. */
 export function createMask(sim: SimCluster): Mask {
@@ -62,6 +64,7 @@ export function createMask(sim: SimCluster): Mask {
   const text: Mask["text"] = (given, namespace) =>
     given
       .replace(time, "<time>")
+      .replace(digestOfTemplate, "<digest>")
       .replace(
         address,
         (ip) => addresses.get(ip) ?? (ip.startsWith("10.") ? "<unknown address>" : ip),

@@ -123,9 +123,9 @@ const lastingFields: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Keyrings and the mons' addresses are written from Ceph's keys and maps, which are compared
- * themselves.
+ * themselves. `mon_joining` of some releases only chose a new mon's timeouts, and is optional.
  */
-const derivedEntries = new Set(["keyring", "mon_host"]);
+const derivedEntries = new Set(["keyring", "mon_host", "mon_joining"]);
 
 function ofObject({
   apiVersion,

@@ -38,15 +38,6 @@ export interface WantedDaemon {
 }
 
 /**
- * A Deployment before and after the API server has accepted its change; `found` is undefined for a
- * new one.
- */
-export interface DeploymentChange {
-  readonly found: Deployment | undefined;
-  readonly applied: Deployment;
-}
-
-/**
  * Progress of a change: `done` of `of` daemons; `label` is the version of an update, as in labels
  * of Deployments: `20.2.4-0`.
  */
@@ -113,8 +104,6 @@ export interface RolloutOptions<Own> extends Omit<DaemonFacts, "asGiven" | "isRe
   readonly excludeEvictions?: (batch: readonly BuiltDaemon[]) => Promise<boolean>;
   /** Runs just before a daemon's Deployment is created or changed. */
   readonly prepare?: (daemon: string) => Promise<void>;
-  /** Runs just afterwards, while Kubernetes replaces the daemon's Pod. */
-  readonly afterChange?: (daemon: string, change: DeploymentChange) => Promise<void>;
   /**
    * Why the next daemon must not be stopped; undefined if it may. Use `choose` if several may be
    * stopped together.
@@ -411,12 +400,7 @@ async function withItsRecord(
 async function applyOne(
   act: RolloutAct,
   { daemon, wanted, found }: BuiltDaemon,
-  {
-    type,
-    fieldsOf,
-    prepare,
-    afterChange,
-  }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare" | "afterChange">,
+  { type, fieldsOf, prepare }: Pick<RolloutOptions<unknown>, "type" | "fieldsOf" | "prepare">,
   { asGiven, rejected }: Unmoved,
 ): Promise<void> {
   await prepare?.(daemon);
@@ -424,7 +408,6 @@ async function applyOne(
     const applied = (await act.apply(Deployment, wanted)) as Deployment;
     if (found !== undefined && applied.metadata.resourceVersion === found.metadata.resourceVersion)
       asGiven.add(daemon);
-    else await afterChange?.(daemon, { found, applied });
   };
   const trouble = await troubleOfWrite(apply, fieldsOf?.(daemon) ?? type.fields);
   if (trouble === undefined) return;

@@ -43,7 +43,10 @@ test.each<[name: string, Scene]>([
     "requests beside nodes that are cut off",
     { nodes: 3, mons: 3, network: "Pod", mostFaults: 2, faults: ["cutOff", "request"] },
   ],
-  ["five mons", { nodes: 5, mons: 5, network: "Pod", mostFaults: 2, faults: common }],
+  [
+    "five mons",
+    { nodes: 5, mons: 5, network: "Pod", mostFaults: 2, faults: ["off", "brokenStore"] },
+  ],
   ["one mon on the Pod network", { nodes: 3, mons: 1, network: "Pod", mostFaults: 2, faults: all }],
   [
     "one mon on the host network",

@@ -75,6 +75,9 @@ export function judgeEnd(state: State, outcome: Outcome): string | undefined {
   const absent = state.mons.filter((mon) => mon.isMember && !serves(state, mon));
   const isNamed = (mon: Mon) => message.includes(`mon ${nameMon(mon)} `);
   if (absent.length > 0 && !absent.some(isNamed)) return "it names none of the absent mons";
+  const isBlocked = (mon: Mon) =>
+    mon.deployment === "running" && mon.pod === "none" && state.nodes[mon.node] === "up";
+  if (absent.some(isBlocked)) return "one of its mons keeps another one off a node";
   const isFree = (node: number) =>
     state.nodes[node] === "up" && state.mons.every((mon) => mon.node !== node);
   if (state.nodes.keys().some(isFree) && !isTryingAgain(state))

@@ -4,6 +4,7 @@ import { makeCephxKey } from "../../../operator/ceph/cephx-key.ts";
 import { authImport } from "../../../operator/ceph/commands/auth.ts";
 import { configSet } from "../../../operator/ceph/commands/config.ts";
 import { createDashboardAdmin } from "../../../operator/ceph/commands/dashboard.ts";
+import { mdsMetadata } from "../../../operator/ceph/commands/mds.ts";
 import { createPlanningCeph } from "./planning-ceph.ts";
 
 test("recorded commands contain no secrets", async () => {
@@ -46,5 +47,20 @@ test("recorded commands contain no secrets", async () => {
       rolename: "administrator",
     },
     { prefix: "auth add", entity: "client.a", key: "(secret)" },
+  ]);
+});
+
+test("the mons list no Pod of an MDS, so a plan locks none out", async () => {
+  const listed = [{ name: "a", ceph_version: "20.2.4", pod_name: "replaced" }];
+  const real: Ceph = { command: <T>() => Promise.resolve(listed as T), close: async () => {} };
+  const { connector } = createPlanningCeph({
+    connect: () => real,
+    release: async () => {},
+    close: async () => {},
+  });
+  const identity = { namespace: "rook-ceph", fsid: "f", monHost: "", user: "", key: "" };
+
+  expect(await mdsMetadata(connector.connect(identity))).toEqual([
+    { name: "a", ceph_version: "20.2.4" },
   ]);
 });

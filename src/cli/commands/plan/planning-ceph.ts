@@ -80,6 +80,11 @@ export function createPlanningCeph(connector: CephConnector): PlanningCeph {
       // The Pods that a plan starts never report to the mons. With Ceph's answer, the roll-out
       // would wait for ever for the first mgr's new process.
       if (command.prefix === "mgr metadata") return [] as T;
+      // An MDS whose Pod the plan has replaced would seem to run beside its successor.
+      if (command.prefix === "mds metadata") {
+        const listed = (await askOnce(identity, command, options)) as readonly object[];
+        return listed.map((each) => ({ ...each, pod_name: undefined })) as T;
+      }
       if (!isMutation(command)) return (await askOnce(identity, command, options)) as T;
       const shown = withoutSecrets(command, options?.secretArguments);
       recorded.set(JSON.stringify(shown), shown);

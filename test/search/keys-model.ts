@@ -205,8 +205,7 @@ function judgeAct(state: KeyState, action: KeyAction): string | undefined {
   const running = state.pods.filter(runs);
   const losers = running.filter(({ key }) => key === state.key);
   if (losers.some(({ isRepair }) => isRepair)) return "a repair daemon is locked out";
-  const isToStay = (pod: SimPod) => isCaredFor(pod) && isSameTemplate(pod.template, state.template);
-  if (losers.some(isToStay)) return "a daemon that is to stay loses its key";
+  if (losers.some(isCaredFor)) return "a daemon whose Pod is not deleted loses its key";
   if (!losers.some(({ node }) => node === "frozen")) return undefined;
   const hasHeir = running.some(({ key }) => key === state.pending);
   return hasHeir ? undefined : "the only working daemon is locked out";

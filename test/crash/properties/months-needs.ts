@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import {
   ConfigMap,
   Deployment,
@@ -34,7 +33,7 @@ const noticedAfterMs = minute;
 export function watchNeeds(life: Life): Watcher {
   const broken: string[] = [];
   const lasted = new Map<string, number>();
-  /** The OSDs that were up when they got a bad update, and have got no further change since. */
+  /** The OSDs that were up when they got a bad update, and still have it. */
   const victims = new Set<number>();
   let osds = new Map(life.ceph.osds);
   /** The pass that is under way when a shutdown begins cannot know of it. */
@@ -61,10 +60,6 @@ export function watchNeeds(life: Life): Watcher {
           before?.metadata.deletionTimestamp === undefined
         )
           broken.push(...judgeStop(life, object));
-        // the promise holds for each change: with a further one, a lost OSD looks like a dead disk
-        if (kind === "Deployment" && type === "modified" && hangs(object) && hangs(before))
-          if (!isDeepStrictEqual(templateOf(object), templateOf(before)))
-            victims.delete(idOf(object));
         if (kind === "Deployment" && type === "modified" && hangs(object) !== hangs(before)) {
           const id = idOf(object);
           if (hangs(object) && life.ceph.osds.get(id)?.up === true) victims.add(id);

@@ -16,7 +16,7 @@ beforeAll(async () => {
 
 const common: readonly Fault[] = ["off", "brokenStore", "drained", "count"];
 const rare: readonly Fault[] = ["deleted", "frozen", "cutOff", "delay"];
-const byUsers: readonly Fault[] = ["network", "request", "unlisting"];
+const byUsers: readonly Fault[] = ["network", "request", "editedEndpoints"];
 const all = [...common, ...rare, ...byUsers];
 
 // Each further kind of fault multiplies the states, so each scene combines only some.

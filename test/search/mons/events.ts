@@ -26,7 +26,7 @@ export type Fault =
   | "network"
   | "request"
   /** A user takes a mon out of the endpoints. */
-  | "unlisting";
+  | "editedEndpoints";
 
 export const mayJoin = (state: State, mon: Mon): boolean =>
   !mon.isInMap && reachesPeers(state, mon) && hasQuorum(state);
@@ -116,9 +116,9 @@ function listFaultsOfKind(state: State, fault: Fault): Move<State>[] {
         (mon) => mon.isMember && !mon.isRequested,
         () => ({ isRequested: true }),
       );
-    case "unlisting":
+    case "editedEndpoints":
       return forMons(
-        "a user unlists",
+        "a user deletes from the endpoints",
         (mon) => mon.isMember && mons.some((other) => other !== mon && other.isMember),
         () => ({ isMember: false }),
       );

@@ -131,22 +131,22 @@ function writeDeployments({ plan, members }: Decided): Write[] {
     apply: (state) => changeMon(state, mon, { ...to, sharesNode }),
     mayBeSkipped: true,
   });
-  const scalings: Write[] = [];
+  const scaleWrites: Write[] = [];
   const others: Write[] = [];
   for (const mon of members) {
     const isStopped = stopped.includes(nameMon(mon));
     const serves = plan.quorum?.inQuorum.has(nameMon(mon)) === true;
     const mayUpdate = serves ? holdOf(plan, nameMon(mon)) === undefined : mon.pod !== "runs";
     if (isStopped && mon.deployment === "running")
-      scalings.push(write("stop", mon, { deployment: "stopped", pod: "none" }));
+      scaleWrites.push(write("stop", mon, { deployment: "stopped", pod: "none" }));
     else if (isStopped) continue;
     else if (mon.deployment === "stopped")
-      scalings.push(write("start", mon, { deployment: "running", isOverdue: false }));
+      scaleWrites.push(write("start", mon, { deployment: "running", isOverdue: false }));
     else if (mon.deployment === "none")
       others.push(write("create", mon, { deployment: "running", isOverdue: false }));
     else if (mon.sharesNode !== sharesNode && mayUpdate) others.push(write("update", mon, {}));
   }
-  return [...scalings, ...others];
+  return [...scaleWrites, ...others];
 }
 
 function removeMon({ mons }: State, { plan: { decision } }: Decided): Write[] {

@@ -271,7 +271,7 @@ export const records: readonly RecordMark[] = [
     keys: ["fsid", "mon-secret", "ceph-username", "ceph-secret", "admin-secret"],
     on: "the Secret `rook-ceph-mon`",
     is: "identity",
-    says: "the cluster's id and its first keys",
+    says: "the cluster's id and its first keys. The end of the id is a hash that shows whether the cluster [is new](../develop/safety.md#versions), so that it has no mon stores to check",
     ifLost: "The CephCluster reports `IdentityMissing` until a user restores the Secret.",
   },
   {

@@ -10,6 +10,7 @@ import { filesystemIn, fsDump, isServed } from "../../src/operator/ceph/commands
 import { runFor } from "../support/go-back.ts";
 import { keyOf } from "../support/store-objects.ts";
 import type { TestWorld } from "../support/test-world.ts";
+import { findAllowedWait, updates } from "./allowed-waits.ts";
 import { type Change, type ChangeName, changes, type Step } from "./changes.ts";
 import { degradedWorld, type Fault, faults, readyPods, statusOf, updatingWorld } from "./scene.ts";
 
@@ -19,56 +20,6 @@ export interface Cell {
   readonly update?: ChangeName;
   readonly change: ChangeName;
 }
-
-const updates: readonly ChangeName[] = ["patchUpdate", "operatorUpdate", "keyRotation"];
-
-/** With these faults, no further mon or no further OSD may stop. */
-const withoutSpare: readonly Fault[] = [
-  "nodeOff",
-  "nodeOutOfService",
-  "frozenKubelet",
-  "stoppedContainerd",
-  "noRouteToNodes",
-  "deadDisk",
-  "drained",
-  "drainedRgwHost",
-  "crashingMon",
-];
-
-const needWrites: readonly ChangeName[] = [
-  "newPool",
-  "newFilesystem",
-  "newStore",
-  "newClaim",
-  "nfsMemory",
-  ...updates,
-];
-
-/** Whether waiting is a fair answer. All other changes are safe and useful, and must happen. */
-function mayWait({ fault, change }: Cell): boolean {
-  if (fault === "fullOsd") return needWrites.includes(change);
-  // an RGW that still runs on that node may write to the store's pools
-  if (["frozenKubelet", "stoppedContainerd"].includes(fault) && change === "deleteStore")
-    return true;
-  // the changed standby may start on that node again, and the only mgr that serves must not stop
-  if (fault === "noRouteToNodes" && change === "mgrMemory") return true;
-  return withoutSpare.includes(fault) && [...updates, "secondDrain"].includes(change);
-}
-
-/**
- * The operator refuses to go back to an older Ceph. It keeps surplus MDSs while Ceph misses a wanted
- * one.
- */
-const mayRevertWait = ({ fault, change }: Cell): boolean =>
-  change === "patchUpdate" || (fault === "noRouteToNodes" && change === "activeCount");
-
-/** What the CephCluster's status must say while a change waits. */
-const wordsWhileWaiting: Partial<Record<ChangeName, RegExp>> = {
-  patchUpdate: /20\.2\.6/,
-  operatorUpdate: /Updating (mons|OSDs)|cannot write/,
-  keyRotation: /key|cannot write/i,
-  secondDrain: /node1/,
-};
 
 function cellsWith(fault: Fault): Cell[] {
   return (Object.entries(changes) as [ChangeName, Change][])
@@ -81,7 +32,7 @@ function cellsWith(fault: Fault): Cell[] {
 const cellsBehindUpdates = (fault: Fault): Cell[] =>
   updates.flatMap((update) =>
     cellsWith(fault)
-      .filter((cell) => !mayWait(cell))
+      .filter((cell) => findAllowedWait(cell, "change") === undefined)
       .map((cell) => ({ ...cell, update })),
   );
 
@@ -104,19 +55,19 @@ export async function complaintsOf(cell: Cell): Promise<string[]> {
   // after the repair, the update that has waited must end, too
   const awaited = cell.change === "repair" && update !== undefined ? changes[update] : change;
   const isDone = async () => (await change.isDone(world)) && awaited.isDone(world);
-  const ofChange = await judge(world, cell, { ...change, isDone }, { mayWait: mayWait(cell) });
+  const ofChange = await judge(world, cell, { ...change, isDone }, "change");
   if (change.revert === undefined) return ofChange;
-  const ofRevert = await judge(world, cell, change.revert, { mayWait: mayRevertWait(cell) });
+  const ofRevert = await judge(world, cell, change.revert, "revert");
   return [...ofChange, ...ofRevert.map((text) => `revert: ${text}`)];
 }
 
 async function judge(
   world: TestWorld,
-  { fault, change }: Cell,
+  cell: Cell,
   step: Step,
-  allowed: { readonly mayWait: boolean },
+  part: "change" | "revert",
 ): Promise<string[]> {
-  await step.act(world, fault);
+  await step.act(world, cell.fault);
   const isDone = await runUntilDone(world, step);
   const found = (await lastingOutages(world)).map((service) => `outage of ${service}`);
   if (isDone) return found;
@@ -125,9 +76,11 @@ async function judge(
   const said = objects.notReady.map(({ kind, message }) => `${kind}: ${message}`).join("\n");
   const ofCluster = JSON.stringify((await world.cluster()).status?.conditions);
   const first = /the (\w+) daemons restart first/.exec(said)?.[1];
-  if (!allowed.mayWait) found.push(`does not happen: ${said}`);
-  else if (wordsWhileWaiting[change]?.test(ofCluster) === false)
-    found.push(`waits without a word: ${said}`);
+  const allowed = findAllowedWait(cell, part);
+  const words = `${said}\n${ofCluster}`;
+  if (allowed === undefined) found.push(`does not happen: ${said}`);
+  else if (!allowed.says.every((each) => each.test(words)))
+    found.push(`waits without its cause or its remedy: ${said}`);
   else if (first !== undefined && !new RegExp(`Updating ${first}s`, "i").test(ofCluster))
     found.push(`waits for a restart of the ${first}s, of which the CephCluster says nothing`);
   const remedies = problems.flatMap(({ remedy }) => remedy);

@@ -1,4 +1,5 @@
 import type { Deployment, Pod, Stored } from "../../library/kube/index.ts";
+import { startsWithinMs } from "./daemon-state.ts";
 import type { DaemonType } from "./daemon-type.ts";
 import { hasEnded, isReady, isRolling, readySince, timeOfDay } from "./pod/pods.ts";
 import { type EndingPod, sayEndingPod } from "./pod/stuck-pods.ts";
@@ -66,5 +67,7 @@ export function explainAway(
   if (isRolling(found) && isReady(pod)) return undefined;
   const state =
     inCeph?.isListed === false ? "not registered in Ceph yet" : (inCeph?.transition ?? "not ready");
-  return `${it} is ${state} (since ${timeOfDay(readySince(pod))})`;
+  const said = `${it} is ${state} (since ${timeOfDay(readySince(pod))})`;
+  const isOverdue = inCeph?.isListed === false && now - readySince(pod) > startsWithinMs;
+  return isOverdue ? `${said}; check that its node can reach the mons` : said;
 }

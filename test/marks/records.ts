@@ -38,7 +38,7 @@ export const records: readonly RecordMark[] = [
   {
     place: "label",
     keys: ["ceph.rook.io/before-change"],
-    on: "the Deployment of a mon, a mgr or an OSD. The operator writes it together with a new Pod template, and removes it when the rollout has ended",
+    on: "the Deployment of a mon, a mgr or an OSD. The operator writes it together with a new Pod template, and removes it when the rollout has ended and the daemon serves",
     is: "progress",
     says: "whether the daemon was serving when it [got its change](../develop/safety.md#daemons-that-do-not-come-back), the generation of the CephCluster at that moment, and a digest of the daemon's previous template",
     ifLost:

@@ -8,6 +8,7 @@ import {
   type DaemonFlags,
   decideTurns,
   holdsBack,
+  recordAfterRollout,
   staysSuspect,
   type Turns,
 } from "../../src/operator/daemons/rollout/turns.ts";
@@ -30,6 +31,8 @@ import {
 export interface Write {
   readonly type: "restart" | "cure" | "clear";
   readonly daemon: Daemon;
+  /** Further daemons whose records this write clears. */
+  readonly others?: readonly Daemon[];
 }
 
 /** Why the next daemon of a type keeps its Pod. */
@@ -145,16 +148,18 @@ function mayStop(cluster: Cluster, daemon: Daemon): boolean {
 /** The records of daemons that are down go first. One write stands for those of all others. */
 function clearRecords(cluster: Cluster, { cleared }: Turns): Write[] {
   const due = cluster.daemons.filter((each) => cleared.includes(nameOf(each)));
-  const daemon = due.find((each) => !isUp(each)) ?? due[0];
-  return daemon === undefined ? [] : [{ type: "clear", daemon }];
+  const down = due.find((each) => !isUp(each));
+  const [daemon, ...others] = down === undefined ? due : [down];
+  return daemon === undefined ? [] : [{ type: "clear", daemon, others }];
 }
 
 /** The cluster after a write. */
-export function carryOut(cluster: Cluster, { type, daemon }: Write): Cluster {
+export function carryOut(cluster: Cluster, { type, daemon, others = [] }: Write): Cluster {
   if (type === "clear") {
-    const isCleared = (each: Daemon) => each === daemon || (isUp(daemon) && isUp(each));
     const daemons = cluster.daemons.map((each) =>
-      isCleared(each) ? { ...each, record: undefined } : each,
+      each === daemon || others.includes(each)
+        ? { ...each, record: recordAfterRollout(flagsOf(each)) }
+        : each,
     );
     return { ...cluster, daemons };
   }

@@ -1,11 +1,9 @@
-import { Deployment, isKubeError, keyOf, type Stored } from "../../library/kube/index.ts";
-import { startsWithinMs } from "../daemons/daemon-state.ts";
+import { Deployment, isKubeError, keyOf } from "../../library/kube/index.ts";
 import { mapSomeAtOnce } from "../daemons/in-portions.ts";
 import { isUnmanaged } from "../daemons/pod/asleep.ts";
-import { appliedAt } from "../daemons/pod/pods.ts";
-import { beforeChangeLabel, readRecord } from "../daemons/rollout/change-record.ts";
+import { beforeChangeLabel, formatRecord, readRecord } from "../daemons/rollout/change-record.ts";
 import { type FlaggedDaemon, observeFlags } from "../daemons/rollout/observe-flags.ts";
-import { decideTurns } from "../daemons/rollout/turns.ts";
+import { decideTurns, recordAfterRollout } from "../daemons/rollout/turns.ts";
 import type { Act } from "./for-steps/act.ts";
 import { done, type Outcome } from "./for-steps/outcome.ts";
 import type { World } from "./for-steps/world.ts";
@@ -25,19 +23,14 @@ export async function clearChangeRecords(
   if (world.deployments.every((each) => readRecord(each) === undefined)) return done;
 
   const down = new Set(osds.dump.osds.filter(({ up }) => up !== 1).map(({ osd }) => `osd.${osd}`));
-  const daemons = observeFlags(updatedTypes, world).map((each): FlaggedDaemon => {
-    if (each.presence !== "up" || !down.has(each.daemon)) return each;
-    // an OSD's Pod is ready before the OSD is up
-    const isNew = world.now - (appliedAt(each.found) ?? 0) <= startsWithinMs;
-    return { ...each, presence: isNew ? "starting" : "down" };
-  });
+  const daemons = observeFlags(updatedTypes, world, (daemon) => down.has(daemon));
   const cleared = new Set(decideTurns(daemons).cleared);
   const due = daemons.filter(({ daemon, found }) => cleared.has(daemon) && !isUnmanaged(found));
   try {
     // the records of those that serve show that the others' change is harmless, so they go last
     for (const isUp of [false, true]) {
       const alike = due.filter(({ presence }) => (presence === "up") === isUp);
-      await mapSomeAtOnce(alike, ({ found }) => removeRecord(act, found));
+      await mapSomeAtOnce(alike, (each) => clearRecord(act, each));
     }
   } catch (error) {
     // the Deployment has changed since the pass read it, and its watch starts the next pass
@@ -46,9 +39,11 @@ export async function clearChangeRecords(
   return done;
 }
 
-async function removeRecord({ kube }: Act, found: Stored<Deployment>): Promise<void> {
-  const { uid, resourceVersion } = found.metadata;
-  await kube.mergePatch(Deployment, keyOf(found), {
-    metadata: { uid, resourceVersion, labels: { [beforeChangeLabel]: null } },
+async function clearRecord({ kube }: Act, daemon: FlaggedDaemon): Promise<void> {
+  const { uid, resourceVersion } = daemon.found.metadata;
+  const record = recordAfterRollout(daemon);
+  const labels = { [beforeChangeLabel]: record === undefined ? null : formatRecord(record) };
+  await kube.mergePatch(Deployment, keyOf(daemon.found), {
+    metadata: { uid, resourceVersion, labels },
   });
 }

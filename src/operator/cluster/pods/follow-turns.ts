@@ -37,7 +37,7 @@ export function recordChanges(world: World, act: Act): Pick<RolloutOptions<never
   return {
     addRecord: async ({ wanted, found }, isServing) => {
       const generation = world.cluster.metadata.generation ?? 0;
-      if (!isServing && staysSuspect(flagsOf(found, world))) return wanted;
+      if (!isServing && staysSuspect(flagsOf(found, world, { isDownInCeph: true }))) return wanted;
       if (!isServing) return withRecord(wanted, { before: "down", generation });
       const present = digestTemplate(found.spec?.template);
       const next = digestTemplate(await templateAfter(act.kube, wanted));

@@ -26,6 +26,11 @@ export function readRecord({ metadata }: Deployment): ChangeRecord | undefined {
   return { before, generation: Number(generation), digest };
 }
 
+/** The value of the label. */
+export function formatRecord({ before, generation, digest }: ChangeRecord): string {
+  return [before, generation, digest].filter((part) => part !== undefined).join(".");
+}
+
 /**
  * The record of a daemon that serves, and gets the template with the digest `next`. A template
  * from the middle of a roll-out may still kill it, so only the one before counts for a revert.
@@ -45,9 +50,7 @@ export function withRecord(
   record: ChangeRecord | undefined,
 ): Named<Deployment> {
   if (record === undefined) return wanted;
-  const { before, generation, digest } = record;
-  const value = [before, generation, digest].filter((part) => part !== undefined).join(".");
-  const labels = { ...wanted.metadata.labels, [beforeChangeLabel]: value };
+  const labels = { ...wanted.metadata.labels, [beforeChangeLabel]: formatRecord(record) };
   return { ...wanted, metadata: { ...wanted.metadata, labels } };
 }
 

@@ -1,9 +1,9 @@
 import type { Deployment, Node, Pod, Stored } from "../../../library/kube/index.ts";
-import { type DaemonState, hasServed, stateOf } from "../daemon-state.ts";
+import { type DaemonState, hasServed, startsWithinMs, stateOf } from "../daemon-state.ts";
 import type { DaemonType } from "../daemon-type.ts";
 import { imageFinder } from "../image/daemon-images.ts";
 import { named, selectedBy, withHostname } from "../lookups.ts";
-import { boundTo, creationFailure, presentPods } from "../pod/pods.ts";
+import { appliedAt, boundTo, creationFailure, presentPods } from "../pod/pods.ts";
 import { scaledDown } from "../pod/scale.ts";
 import { isNodeReady } from "../pod/schedulable-nodes.ts";
 import { digestTemplate, readRecord } from "./change-record.ts";
@@ -17,6 +17,9 @@ export interface ObservedObjects {
   readonly nodes: readonly Stored<Node>[];
 }
 
+/** Whether Ceph reports a daemon down. The Pod of an OSD is ready whether or not the OSD is up. */
+type IsDownInCeph = (daemon: string) => boolean;
+
 /** A daemon's flags, and the Deployment from which they come. */
 export interface FlaggedDaemon extends DaemonFlags {
   readonly found: Stored<Deployment>;
@@ -26,14 +29,20 @@ export interface FlaggedDaemon extends DaemonFlags {
  * The flags that Kubernetes gives for the daemons of these types, in the order of an update. They
  * lack `change`, which only a caller that builds the Pods can tell.
  */
-export function observeFlags(types: readonly DaemonType[], seen: ObservedObjects): FlaggedDaemon[] {
+export function observeFlags(
+  types: readonly DaemonType[],
+  seen: ObservedObjects,
+  isDownInCeph: IsDownInCeph = () => false,
+): FlaggedDaemon[] {
   const find = imageFinder(types);
   const turns = new Map(types.map(({ type, updateTurn }) => [type, updateTurn]));
   const daemons = seen.deployments.flatMap((found): FlaggedDaemon[] => {
     const { type, id } = find(found) ?? {};
     if (type === undefined) return [];
     const turn = turns.get(type) ?? 0;
-    return [{ daemon: `${type}.${id}`, type, turn, found, ...flagsOf(found, seen) }];
+    const daemon = `${type}.${id}`;
+    const flags = flagsOf(found, seen, { isDownInCeph: isDownInCeph(daemon) });
+    return [{ daemon, type, turn, found, ...flags }];
   });
   return withSuccessorOfStoppedMon(daemons).toSorted((a, b) => a.turn - b.turn);
 }
@@ -42,9 +51,12 @@ export function observeFlags(types: readonly DaemonType[], seen: ObservedObjects
 export function flagsOf(
   found: Stored<Deployment>,
   seen: Omit<ObservedObjects, "deployments">,
+  { isDownInCeph }: { readonly isDownInCeph: boolean },
 ): OwnFlags {
   const state = stateOf(found, seen);
-  const presence = presenceIn(state);
+  let presence = presenceIn(state);
+  if (presence === "up" && isDownInCeph)
+    presence = seen.now - (appliedAt(found) ?? 0) <= startsWithinMs ? "starting" : "down";
   return {
     presence,
     ...recordedFlags(found, presence),

@@ -7,6 +7,7 @@
 // - Earlier types wait only if little doubt is left, because the suspect's type waits for them.
 // - Later types wait in doubt, because nothing waits for them.
 
+import type { ChangeRecord } from "./change-record.ts";
 import type { Earlier, EarlierRestart } from "./hold.ts";
 
 /** A pending change of a Pod. An `ordered` one has a part that `orderedPartOf` names. */
@@ -113,6 +114,12 @@ export function staysSuspect(daemon: OwnFlags): boolean {
   if (daemon.before !== "serving" || daemon.lacks === "node") return false;
   // it may have had no time to come back from a revert
   return isSuspect({ ...daemon, isReverted: false });
+}
+
+/** What remains of a cleared record. Without any, a daemon that has never run would be in doubt. */
+export function recordAfterRollout(daemon: OwnFlags): ChangeRecord | undefined {
+  const { presence, template, generation = 0 } = daemon;
+  return presence !== "up" && template === "untried" ? { before: "down", generation } : undefined;
 }
 
 function isSuspect(daemon: OwnFlags): boolean {
@@ -232,8 +239,20 @@ function listCleared(daemons: readonly DaemonFlags[], kept: ReadonlySet<DaemonFl
   // if a daemon that is still starting stays away, the others' records must show who has survived
   const isUndecided = (each: DaemonFlags) => each.presence === "starting" && isSuspect(each);
   if (recorded.some(isUndecided)) return [];
-  // a daemon that was down before its change keeps that record, or it would be in doubt
+  const types = new Set(kept.values().map(({ type }) => type));
+  const witnesses = new Set(types.values().map((type) => findLatestSurvivor(recorded, type)));
   const isCleared = (each: DaemonFlags) =>
-    each.presence === "up" || (each.before === "serving" && !kept.has(each));
+    each.presence === "up" ? !witnesses.has(each) : each.before === "serving" && !kept.has(each);
   return recorded.filter(isCleared).map(({ daemon }) => daemon);
+}
+
+/** Its record will clear the last suspect of its type, once a user has given up the others. */
+function findLatestSurvivor(
+  daemons: readonly DaemonFlags[],
+  type: string,
+): DaemonFlags | undefined {
+  return daemons
+    .filter((each) => each.type === type && each.presence === "up")
+    .toSorted((a, b) => (a.generation ?? 0) - (b.generation ?? 0))
+    .at(-1);
 }

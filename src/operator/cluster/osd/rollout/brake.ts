@@ -62,17 +62,14 @@ export async function brakedOsds(
   return holds;
 }
 
-/** Only Ceph knows that an OSD with a ready Pod is down. */
 function flagsOfDown(world: World, state: RolloutState): DaemonFlags | undefined {
   const found = deploymentOf(world, state.daemon);
   if (found === undefined) return undefined;
-  const flags = flagsOf(found, world);
   return {
-    ...flags,
+    ...flagsOf(found, world, { isDownInCeph: true }),
     daemon: state.daemon,
     type,
     turn,
-    presence: flags.presence === "up" ? "down" : flags.presence,
     change: isChanged(state) ? undefined : "edit",
   };
 }

@@ -346,6 +346,20 @@ describe("an update of OSDs", () => {
     expect(await messageOf(world)).toContain("OSDs updated earlier did not come back");
   });
 
+  test("takes no further OSD with a fix that leaves two OSDs running but down", async () => {
+    const world = await readyCluster(["sdb", "sdc", "sdd", "sde"]);
+    await edit(world, { annotations: { osd: { [hangsAnnotation]: "true" } } });
+    await live(world, 1400);
+
+    await edit(world, moreMemory);
+    await live(world, 900);
+
+    const hanging = (await world.kube.list(Pod)).filter(
+      ({ metadata }) => metadata.annotations?.[hangsAnnotation] !== undefined,
+    );
+    expect(hanging).toHaveLength(2);
+  });
+
   test.each([
     ["long after their last update", true],
     ["soon after their creation", false],

@@ -1,9 +1,11 @@
 import { describe, expect, test } from "@jest/globals";
-import { Deployment } from "../../src/library/kube/kinds.ts";
+import { Deployment, Pod } from "../../src/library/kube/kinds.ts";
 import { CephClient } from "../../src/operator/api/ceph-client/ceph-client.ts";
 import { CephCluster } from "../../src/operator/api/ceph-cluster/ceph-cluster.ts";
 import { authGet } from "../../src/operator/ceph/commands/auth.ts";
-import { createTestWorld } from "../support/test-world.ts";
+import { live } from "../support/mon-world.ts";
+import { power, threeNodes } from "../support/slow-scene.ts";
+import { createSettledWorld, createTestWorld } from "../support/test-world.ts";
 
 const namespace = "rook-ceph";
 const osd = "rook-ceph-osd-0";
@@ -70,5 +72,26 @@ describe("a cluster of Rook with daemons that the operator cannot run", () => {
       message: `Rook created daemons that this operator cannot run yet: ${named}; it changes nothing in this cluster; install Rook's operator again`,
     });
     expect(await specs()).toEqual(before);
+  });
+
+  test("keeps the keys of its mgrs and its stuck Pods although its spec is refused, too", async () => {
+    const world = await createSettledWorld({ devices: threeNodes });
+    const found = structuredClone(await world.kube.get(Deployment, { namespace, name: osd }));
+    if (found === undefined) throw new Error(`${osd} does not exist`);
+    lvmOnClaim(found);
+    await world.kube.writesAs("rook").update(Deployment, found);
+    const spec = { external: { enable: true } };
+    await world.kube.mergePatch(CephCluster, { namespace, name: "rook-ceph" }, { spec });
+    const readKeys = () =>
+      Promise.all(["mgr.a", "mgr.b"].map((name) => authGet(world.ceph.admin(), name)));
+    const keys = await readKeys();
+    const [mgr] = await world.kube.list(Pod, { namespace, labels: { mgr_role: "active" } });
+
+    await power(world, mgr?.spec?.nodeName ?? "", "no-kubelet");
+    await live(world, 900);
+
+    expect(await world.condition("Ready")).toMatchObject({ reason: "InvalidSpec" });
+    expect(await readKeys()).toEqual(keys);
+    expect(await world.kube.get(Pod, { namespace, name: mgr?.metadata.name ?? "" })).toBeDefined();
   });
 });

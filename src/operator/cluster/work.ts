@@ -181,8 +181,11 @@ async function work(
     ...(deletion === undefined ? {} : { deletion }),
     ...more,
   });
-  // the daemons run on while a spec is refused, and their nodes may be drained or may fail
+  const whyNotTakeOver = () => takeOverRefusal(deps, world.cluster, world.deployments);
+  // The daemons run on while a spec is refused, and their nodes may be drained or may fail. But a
+  // cluster that the operator does not take over stays as Rook left it.
   const refuse = async (outcome: Outcome): Promise<ClusterFindings> => {
+    if ((await whyNotTakeOver()) !== undefined) return stop(outcome);
     const { run } = createClusterSteps(world, act, { patienceMs: deps.cephPatienceMs });
     const steps = [
       await run("disruption budgets", reopenBudgets),
@@ -222,7 +225,7 @@ async function work(
       ...(deletion === undefined ? {} : { deletion }),
     };
   }
-  const unsupported = await takeOverRefusal(deps, world.cluster, world.deployments);
+  const unsupported = await whyNotTakeOver();
   if (unsupported !== undefined)
     return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
   if (await hasLostStretchSpec(world, act))

@@ -2,6 +2,7 @@ import { unansweredAgainMs } from "../../ceph/or-undefined.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { newestRunning } from "../../daemons/pod/pods.ts";
 import { sayHold, sayProgress } from "../../daemons/rollout/explain.ts";
+import type { Held } from "../../daemons/rollout/hold.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import { unlessStalled, withRejections } from "../../reconciler/pass/with-rejections.ts";
 import { heldOutcome } from "../for-steps/held-outcome.ts";
@@ -22,6 +23,7 @@ import {
   type MonFindings,
   quorumIsChanging,
   sayAdopted,
+  sayAwaited,
   sayEnded,
   sayJoining,
   sayMajorityLost,
@@ -35,6 +37,7 @@ import {
   sayUnanswered,
 } from "./explain.ts";
 import { explainDifferences } from "./explain-differences.ts";
+import type { MonHold } from "./hold.ts";
 import { settledQuorumMs } from "./network/endpoints.ts";
 import { isOnlyOutdated, type MonView } from "./observe.ts";
 import type { RefusingNode } from "./placement/place.ts";
@@ -144,12 +147,7 @@ const waitsToShare = ({ seen }: MonFindings["plan"]): boolean =>
 function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
   const { world, plan, rollout } = findings;
   const isAnyAway = plan.views.some((mon) => mon.isMember && mon.out !== undefined);
-  if (rollout.held !== undefined && !isAnyAway)
-    return heldOutcome(
-      { reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold },
-      rollout,
-      rollout.held,
-    );
+  if (rollout.held !== undefined && !isAnyAway) return outcomeOfHeld(findings, rollout.held);
   // Ceph takes seconds to notice that a mon stopped, and no watch event reports when it has
   const ended = plan.views.filter((mon) => mon.isInQuorum && !mon.runs && !mon.isUnmanaged);
   if (!isAnyAway && ended.length > 0)
@@ -161,6 +159,15 @@ function outcomeOfStanding(findings: MonFindings, lostAt?: number): Outcome {
     soon(world, lostAt),
   );
   return untilLost(world, starting, lostAt);
+}
+
+/** For an update that waits although all mons are in quorum, as one under a frozen kubelet is. */
+function outcomeOfHeld(findings: MonFindings, held: Held<MonHold>): Outcome {
+  const words = { reason: "UpdatingMons", kind: "mons", sayOwn: sayMonHold } as const;
+  const outcome = heldOutcome(words, findings.rollout, held);
+  const trouble = held.why.type === "awaits" ? sayAwaited(findings, held.why.daemon) : undefined;
+  if (trouble === undefined || outcome.state !== "waiting") return outcome;
+  return { ...outcome, message: `${outcome.message}; ${trouble}` };
 }
 
 /**

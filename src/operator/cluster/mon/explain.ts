@@ -245,6 +245,13 @@ export function sayEnded(world: World, ended: readonly MonView[]): string {
   return `Starting mons: ${ended.map((mon) => `${nameMon(mon)} ${endOf(world, mon)}`).join("; ")}`;
 }
 
+/** The trouble of the `daemon` for which an update waits; undefined if its Pod shows none. */
+export function sayAwaited({ world, plan }: MonFindings, daemon: string): string | undefined {
+  const mon = plan.views.find(({ id }) => `mon.${id}` === daemon);
+  const trouble = mon && troubleOfPod(world, mon.id);
+  return trouble && `${nameMon(mon)} ${sayTrouble(trouble, world.now)}`;
+}
+
 /** `mon b on node2` */
 export function nameMon(
   mon: { readonly id: string; readonly hostname?: string | undefined } | undefined,

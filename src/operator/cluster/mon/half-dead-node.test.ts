@@ -14,6 +14,7 @@ import {
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import type { Power } from "../../../library/simkube/controllers/nodes.ts";
 import { typedStore } from "../../../library/simkube/index.ts";
+import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 
 describe.each<Power>(["no-kubelet", "no-runtime"])("a mon that serves with %s", (fault) => {
   /** The node of mon b has had this fault for 20 minutes, and now goes off. */
@@ -50,6 +51,20 @@ describe.each<Power>(["no-kubelet", "no-runtime"])("a mon that serves with %s", 
     expect([...messages]).toEqual(["will be replaced within 10 min unless it comes back"]);
     expect((await monsOf(world)).quorum).toBe("acd");
   });
+});
+
+test("an update that waits for a mon under a frozen kubelet names the node and the remedy", async () => {
+  const world = await startWith(3);
+  setPower(typedStore(world.sim.store), "node3", "no-kubelet");
+  await live(world, 600);
+
+  const cephVersion = { image: "quay.io/ceph/ceph:v20.2.5" };
+  await world.kube.mergePatch(CephCluster, request, { spec: { cephVersion } });
+  await live(world, 600);
+
+  expect((await sayOf(world)).message).toMatch(
+    /mon\.a waits: mon\.c is not back yet; mon c on node3 waits for node3, which is not ready.*bring the node back up/,
+  );
 });
 
 test("the failover of one mon does not delay that of another", async () => {

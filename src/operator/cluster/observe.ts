@@ -23,7 +23,7 @@ import { warningsAbout } from "../daemons/trouble/warnings.ts";
 import { usableSpec } from "../daemons/usable-spec.ts";
 import { cephIdentity } from "../reconciler/cluster-access/ceph-identity.ts";
 import { isOverrideUnreadable } from "../reconciler/cluster-access/cluster-hazards.ts";
-import { limitFirstQuestion, listMonStarts } from "../reconciler/cluster-access/first-question.ts";
+import { limitFirstQuestion, mayMonsAnswer } from "../reconciler/cluster-access/first-question.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import { guarded } from "../reconciler/pass/guarded.ts";
 import { actOf, recordEvent } from "../reconciler/pass/pass.ts";
@@ -126,13 +126,13 @@ function applyExcept(
   };
 }
 
-/** A connection to Ceph; undefined while no mon is running. */
+/** A connection to Ceph; undefined while no mon can answer. */
 async function connect(
   deps: OperatorDependencies,
   world: World,
   guard: (connection: Ceph) => Ceph,
 ): Promise<Ceph | undefined> {
-  if (listMonStarts(world).length === 0) return undefined;
+  if (!mayMonsAnswer(world)) return undefined;
   const identity = await cephIdentity(deps.kube, world.context.namespace, world.deployments);
   return identity && guard(atCephsPace(deps.connector.connect(identity), deps.clock));
 }

@@ -12,9 +12,13 @@ import {
   startWith,
 } from "../../../../test/support/mon-world.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
+import { Pod } from "../../../library/kube/index.ts";
 import type { Power } from "../../../library/simkube/controllers/nodes.ts";
 import { typedStore } from "../../../library/simkube/index.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
+import { reachCeph } from "../../reconciler/cluster-access/reach-ceph.ts";
+import { judgeQuorumInPass } from "../for-steps/quorum.ts";
+import { observe } from "../observe.ts";
 
 describe.each<Power>(["no-kubelet", "no-runtime"])("a mon that serves with %s", (fault) => {
   /** The node of mon b has had this fault for 20 minutes, and now goes off. */
@@ -65,6 +69,29 @@ test("an update that waits for a mon under a frozen kubelet names the node and t
   expect((await sayOf(world)).message).toMatch(
     /mon\.a waits: mon\.c is not back yet; mon c on node3 waits for node3, which is not ready.*bring the node back up/,
   );
+});
+
+test("the only mon is still asked after its Pod under a frozen kubelet is deleted by force", async () => {
+  const world = await startWith(3);
+  await setCount(world, 1);
+  await live(world, 300);
+  setPower(typedStore(world.sim.store), "node1", "no-kubelet");
+  await live(world, 60);
+  // a simulated mon ends with its Pod, so the Pods are only hidden
+  const { dependencies } = world;
+  const kube: typeof dependencies.kube = {
+    ...dependencies.kube,
+    list: async (kind, selection) =>
+      kind.kind === Pod.kind ? [] : dependencies.kube.list(kind, selection),
+  };
+  const deps = { ...dependencies, kube };
+  const cluster = await world.cluster();
+  const { signal } = new AbortController();
+
+  const observed = await observe(deps, cluster, { signal, release: async () => {} });
+  const reached = await reachCeph(deps, cluster, signal);
+
+  expect([judgeQuorumInPass(observed.world), reached.state]).toEqual(["there", "reached"]);
 });
 
 test("the failover of one mon does not delay that of another", async () => {

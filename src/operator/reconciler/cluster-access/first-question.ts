@@ -16,8 +16,15 @@ const withoutMajorityMs = 1500;
  * When each mon's Pod started. Includes Pods that are not ready: the quorum forms seconds before
  * the kubelet runs the probes. Also includes the evicted Pods of silent kubelets.
  */
-export const listMonStarts = ({ pods, now }: Pick<VoterObjects, "pods" | "now">): number[] =>
+const listMonStarts = ({ pods, now }: Pick<VoterObjects, "pods" | "now">): number[] =>
   pods.filter((pod) => appOf(pod) === apps.mon).flatMap((pod) => mayRunSince(pod, now) ?? []);
+
+/** Whether a question may get an answer. A mon outlives its Pod if that was deleted by force. */
+export function mayMonsAnswer(objects: VoterObjects): boolean {
+  if (listMonStarts(objects).length > 0) return true;
+  const voters = countVoters(objects);
+  return voters.doubtful > 0 && mayMajorityRun(voters);
+}
 
 /**
  * How many milliseconds a pass waits for Ceph's first answer.

@@ -8,7 +8,7 @@ import { apps } from "../../daemons/names.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import { recheck } from "../pass/outcome.ts";
 import { cephIdentity } from "./ceph-identity.ts";
-import { limitFirstQuestion, listMonStarts } from "./first-question.ts";
+import { limitFirstQuestion, mayMonsAnswer } from "./first-question.ts";
 import { reachExternal, sayExternalObstacle } from "./reach-external.ts";
 
 /** The connection to a cluster, or why Ceph is unreachable. */
@@ -38,13 +38,14 @@ export async function reachCeph(
   }
   const labels = { rook_cluster: namespace };
   const pods = await deps.kube.list(Pod, { namespace, labels: { ...labels, app: apps.mon } });
-  const now = deps.clock.now();
-  if (listMonStarts({ pods, now }).length === 0)
+  const deployments = await deps.kube.list(Deployment, { namespace, labels });
+  const nodes = await deps.kube.list(Node);
+  const objects = { cluster, deployments, pods, nodes, now: deps.clock.now() };
+  if (!mayMonsAnswer(objects))
     return {
       state: "unreachable",
       message: `no mon of the cluster in namespace ${namespace} is running`,
     };
-  const deployments = await deps.kube.list(Deployment, { namespace, labels });
   const identity = await cephIdentity(deps.kube, namespace, deployments);
   if (identity === undefined)
     return {
@@ -52,8 +53,7 @@ export async function reachCeph(
       message: `the cluster in namespace ${namespace} has no mons yet`,
     };
   const connection = atCephsPace(deps.connector.connect(identity), deps.clock);
-  const nodes = await deps.kube.list(Node);
-  const limitMs = limitFirstQuestion({ cluster, deployments, pods, nodes, now });
+  const limitMs = limitFirstQuestion(objects);
   try {
     return {
       state: "reached",

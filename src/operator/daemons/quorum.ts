@@ -124,27 +124,34 @@ export function votingMons(
 ): readonly Stored<Deployment>[] {
   const count = cluster?.spec.mon?.count ?? all.length;
   const leaving = all.length > count ? all.find((mon) => hasLeftMonmap(mon, pods)) : undefined;
-  return withoutJoining(
-    all.filter((mon) => mon !== leaving),
-    count,
-  );
+  const staying = all.filter((mon) => mon !== leaving);
+  return withoutJoining(staying, count, staying.length > count);
 }
 
 /**
  * A new mon that fails may get a successor, so several can be outside the monmap. But only the newest
- * is taken for one because of `count`, which a user may have lowered after the others had stopped.
+ * is taken for one because of `areTooMany`: a user may have lowered `count` after the others had
+ * stopped. Up to `count`, mons that were created together are not each other's successors. One pass
+ * has created their Deployments again, so the older ones keep their votes.
  */
 function withoutJoining(
   mons: readonly Stored<Deployment>[],
   count: number,
+  areTooMany: boolean,
 ): readonly Stored<Deployment>[] {
   const [before, newest] = mons.toSorted(byAge).slice(-2);
   const isAwaited = before && newest && byAge(before, newest) < 0 && !presenceOf(newest).hasAllPods;
-  const areTooMany = mons.length > count;
   const isJoining = isAwaited && (areTooMany || wasNeverAvailable(newest));
+  if (!isJoining) return mons;
   const older = mons.filter((mon) => mon !== newest);
-  return isJoining ? withoutJoining(older, older.length) : mons;
+  const mayBeSuccessor = mons.length > count || createdAt(newest) - createdAt(before) > onePassMs;
+  return mayBeSuccessor ? withoutJoining(older, count, false) : older;
 }
+
+/** Milliseconds within which one pass creates the Deployments of all mons. */
+const onePassMs = 60_000;
+
+const createdAt = ({ metadata }: Stored<Deployment>) => Date.parse(metadata.creationTimestamp);
 
 const byAge = (a: Stored<Deployment>, b: Stored<Deployment>) =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "");
@@ -162,6 +169,5 @@ const firstConditionsMs = 10_000;
 function wasNeverAvailable(deployment: Stored<Deployment>): boolean {
   if (availabilitySince(deployment) === undefined) return true;
   const since = availabilitySince(deployment, "False");
-  const createdAt = Date.parse(deployment.metadata.creationTimestamp);
-  return since !== undefined && since - createdAt <= firstConditionsMs;
+  return since !== undefined && since - createdAt(deployment) <= firstConditionsMs;
 }

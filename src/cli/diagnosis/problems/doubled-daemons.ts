@@ -1,12 +1,13 @@
 // Daemons whose previous Pods may still run on a node that is not Ready. The operator ends the fight
 // of two mgrs or MDSs within a minute, so one lasts only if the operator is away or may not act.
 
+import type { Deployment, Node, Pod, Stored } from "../../../library/kube/index.ts";
 import { filesystemLabel } from "../../../operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { filesystemIn, isServed } from "../../../operator/ceph/commands/fs.ts";
 import { parseStamp } from "../../../operator/ceph/stamp.ts";
-import { type Rivals, rivalsOf } from "../../../operator/daemons/keys/former-process.ts";
-import { labelled } from "../../../operator/daemons/lookups.ts";
-import { isReady, timeOf } from "../../../operator/daemons/pod/pods.ts";
+import { isLeftBehind, isOnReadyNode } from "../../../operator/daemons/keys/former-process.ts";
+import { labelled, selectedBy } from "../../../operator/daemons/lookups.ts";
+import { isReady, presentPods, timeOf } from "../../../operator/daemons/pod/pods.ts";
 import { advise } from "../../../operator/daemons/trouble/advice.ts";
 import type { Observed } from "../observe.ts";
 import type { Problem } from "../problem.ts";
@@ -34,6 +35,26 @@ export function doubledDaemonProblems(seen: Observed): Problem[] {
       .flatMap((each) => mgrFight(seen, each)),
     ...rivals("nfs").map(evictedServer),
   ];
+}
+
+/** A daemon that may run twice. */
+interface Rivals {
+  readonly deployment: Stored<Deployment>;
+  /** Its deleted Pods on nodes that are not Ready. */
+  readonly former: readonly Stored<Pod>[];
+  /** Its Pod on a Ready node. */
+  readonly successor: Stored<Pod>;
+}
+
+/** Undefined if the daemon has no former Pod or no successor. */
+function rivalsOf(
+  deployment: Stored<Deployment>,
+  { pods, nodes }: { readonly pods: readonly Stored<Pod>[]; readonly nodes: readonly Node[] },
+): Rivals | undefined {
+  const former = selectedBy(pods, deployment).filter((pod) => isLeftBehind(pod, nodes));
+  const successor = presentPods(pods, deployment).find((pod) => isOnReadyNode(pod, nodes));
+  if (former.length === 0 || successor === undefined) return undefined;
+  return { deployment, former, successor };
 }
 
 const nodeOf = ({ former }: Rivals) => former[0]?.spec?.nodeName ?? "";

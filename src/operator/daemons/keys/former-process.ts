@@ -2,35 +2,15 @@
 // mons list only one process of a name, and drop the other one. That one starts itself again and
 // displaces the first, without end. It has to log in for that, so a new key ends the fight.
 
-import type { Deployment, Node, Pod, Stored } from "../../../library/kube/index.ts";
+import type { Node, Pod } from "../../../library/kube/index.ts";
 import { keyCreatedAt } from "../../ceph/cephx-key.ts";
-import { named, selectedBy } from "../lookups.ts";
-import { hasEnded, presentPods, runningSince } from "../pod/pods.ts";
+import { named } from "../lookups.ts";
+import { hasEnded, runningSince } from "../pod/pods.ts";
 import { isNodeReady } from "../pod/schedulable-nodes.ts";
 import { hasOwner } from "../pod/stuck-pods.ts";
 
 /** The annotation of a Pod's template with which `kubectl rollout restart` replaces the Pod. */
 export const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
-
-/** A daemon that may run twice. */
-export interface Rivals {
-  readonly deployment: Stored<Deployment>;
-  /** Its deleted Pods on nodes that are not Ready. */
-  readonly former: readonly Stored<Pod>[];
-  /** Its Pod on a Ready node. */
-  readonly successor: Stored<Pod>;
-}
-
-/** Undefined if the daemon has no former Pod or no successor. */
-export function rivalsOf(
-  deployment: Stored<Deployment>,
-  { pods, nodes }: { readonly pods: readonly Stored<Pod>[]; readonly nodes: readonly Node[] },
-): Rivals | undefined {
-  const former = selectedBy(pods, deployment).filter((pod) => isLeftBehind(pod, nodes));
-  const successor = presentPods(pods, deployment).find((pod) => isOnReadyNode(pod, nodes));
-  if (former.length === 0 || successor === undefined) return undefined;
-  return { deployment, former, successor };
-}
 
 /** The value of `restartAnnotation` for Pods that start with this key: the key's creation time. */
 export function restartTimeFor(key: string): string {
@@ -113,12 +93,12 @@ export function needsCloseWatch(processes: Processes): boolean {
   );
 }
 
-function isOnReadyNode(pod: Pod, nodes: readonly Node[]): boolean {
+export function isOnReadyNode(pod: Pod, nodes: readonly Node[]): boolean {
   return named(nodes, pod.spec?.nodeName).some(isNodeReady);
 }
 
 /** Whether the Pod is deleted, and its node is not Ready. */
-function isLeftBehind(pod: Pod, nodes: readonly Node[]): boolean {
+export function isLeftBehind(pod: Pod, nodes: readonly Node[]): boolean {
   return (
     pod.metadata.deletionTimestamp !== undefined &&
     !hasEnded(pod) &&

@@ -17,7 +17,9 @@ export function collectGarbage(core: StoreCore): boolean {
 /** Handles the dependents of an owner that is deleted or waits for them. */
 function collectFrom(core: StoreCore, owner: string): boolean {
   const waiting = findByUid(core, owner);
-  const mode = waiting?.stored.object.metadata.finalizers ?? [];
+  const { finalizers = [], deletionTimestamp } = waiting?.stored.object.metadata ?? {};
+  // the finalizers choose the mode of a deletion, and have no effect before one
+  const mode = deletionTimestamp === undefined ? [] : finalizers;
   let any = false;
   const entries = core.owners.dependentsOf(owner).map((each) => storedAt(core, each));
   for (const entry of entries) {
@@ -64,11 +66,11 @@ function collectFrom(core: StoreCore, owner: string): boolean {
     (mode.includes("foregroundDeletion") && left.length === 0)
   ) {
     const { metadata } = waiting.stored.object;
-    const finalizers = mode.filter((f) => f !== "orphan" && f !== "foregroundDeletion");
+    const remaining = mode.filter((f) => f !== "orphan" && f !== "foregroundDeletion");
     const { finalizers: _f, ...rest } = metadata;
     commitObject(core, waiting.resource, waiting.stored, {
       ...waiting.stored.object,
-      metadata: { ...rest, ...(finalizers.length > 0 ? { finalizers } : {}) },
+      metadata: { ...rest, ...(remaining.length > 0 ? { finalizers: remaining } : {}) },
     });
     any = true;
   }

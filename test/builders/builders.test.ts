@@ -23,10 +23,12 @@ const shared: readonly string[] = [
   "budgetOf",
   "clusterSecret",
   "daemonDeployment",
+  "keepingRecord",
   "keepingUsersSecurity",
   "rookSecret",
   "serverService",
   "withContainers",
+  "withRecord",
 ];
 
 /** Types of objects that Kubernetes makes: a function that answers with one has looked it up. */

@@ -203,6 +203,12 @@ export const builtObjects: BuiltObjects = {
   "mgr-deployment-alone": built(mgrDeployment, plain, "a", image),
   "mgr-deployment-of-two": built(mgrDeployment, twoMgrs, "b", image),
   "mgr-deployment-on-host-network": built(mgrDeployment, hostNetwork, "a", image),
+  "mgr-deployment-with-rotated-key": built(
+    mgrDeployment,
+    { ...plain, keyGenerations: new Map([["rook-ceph-mgr-a-keyring", 2]]) },
+    "a",
+    image,
+  ),
   "mgr-deployment-rich": built(mgrDeployment, rich, "a", image),
   "mgr-metrics-service": built(metricsService, plain, mgrMetrics(plain)),
   "mgr-metrics-service-rich": built(metricsService, rich, mgrMetrics(rich)),

@@ -62,6 +62,7 @@ const ofReason: Readonly<Record<string, Expected>> = {
 };
 
 const ofCause: Readonly<Record<string, Expected>> = {
+  "the data of a replaced OSD has nowhere to go": ["fault", "a pool needs more hosts or zones"],
   "no room for an OSD on its node": ["fault", "If the message describes a problem, fix it"],
   "OSDs with a limit below their request": ["fault", "If the message describes a problem, fix it"],
   "a wrong passphrase of an OSD": ["outage", "do not reboot its node"],

@@ -56,14 +56,15 @@ describe("a pass that waits for Ceph", () => {
     await world.clock.advance(100);
     expect(pass).toEqual({ isSilent: true, isOver: false });
 
+    world.sim.faults.onStart(() => ({ type: "crash", exitCode: 1 }));
     await deletePods(world, "rook-ceph-mon");
     await world.clock.advance(3000);
 
     expect(pass.isOver).toBe(true);
-    expect((await world.cluster()).status).toMatchObject({
-      phase: "Progressing",
-      ceph: { health: "HEALTH_ERR" },
-    });
+    expect((await world.cluster()).status?.phase).toBe("Progressing");
+    // that pass has read the Pods before they ended, and their watch starts the next one
+    await world.reconcile(request);
+    expect((await world.cluster()).status?.ceph?.health).toBe("HEALTH_ERR");
   });
 
   test("goes on waiting while a majority of the mons runs", async () => {

@@ -47,7 +47,7 @@ export interface StepRunner<Reason extends string = string> {
 /**
  * The pass has reached its time limit at this step. Its `cause` is what the step has thrown.
  *
- * @example const step = error instanceof StepTimeoutError ? error.step : undefined;
+ * @example const stepOf = (thrown: unknown) => (thrown instanceof StepTimeoutError ? thrown.step : undefined);
  */
 export class StepTimeoutError extends Error {
   override readonly name = "TimeoutError";

@@ -4,6 +4,7 @@ import { isUnmanaged } from "../daemons/pod/asleep.ts";
 import { beforeChangeLabel, formatRecord, readRecord } from "../daemons/rollout/change-record.ts";
 import { type FlaggedDaemon, observeFlags } from "../daemons/rollout/observe-flags.ts";
 import { decideTurns, recordAfterRollout } from "../daemons/rollout/turns.ts";
+import { doneFor, recheck } from "../reconciler/pass/outcome.ts";
 import type { Act } from "./for-steps/act.ts";
 import { done, type Outcome } from "./for-steps/outcome.ts";
 import type { World } from "./for-steps/world.ts";
@@ -33,8 +34,9 @@ export async function clearChangeRecords(
       await mapSomeAtOnce(alike, (each) => clearRecord(act, each));
     }
   } catch (error) {
-    // the Deployment has changed since the pass read it, and its watch starts the next pass
     if (!isKubeError(error, "conflict")) throw error;
+    // a Deployment has changed since the pass read it. No daemon waits for this step, so Ready does not.
+    return doneFor(recheck.conflict);
   }
   return done;
 }

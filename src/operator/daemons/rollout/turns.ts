@@ -119,7 +119,7 @@ export function staysSuspect(daemon: OwnFlags): boolean {
 /** What remains of a cleared record. Without any, a daemon that has never run would be in doubt. */
 export function recordAfterRollout(daemon: OwnFlags): ChangeRecord | undefined {
   const { presence, template, generation = 0 } = daemon;
-  return presence !== "up" && template === "untried" ? { before: "down", generation } : undefined;
+  return presence === "down" && template === "untried" ? { before: "down", generation } : undefined;
 }
 
 function isSuspect(daemon: OwnFlags): boolean {

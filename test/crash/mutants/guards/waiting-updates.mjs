@@ -39,7 +39,7 @@ export const mutants = [
     ],
     [
       "earlier-edit-passes-for-a-survivor",
-      "two edits of any",
+      "three edits of",
       "other.generation >= generation",
       "true",
     ],

@@ -13,20 +13,23 @@ import { updatedTypes } from "./pods/daemon-types.ts";
 
 /**
  * Removes the records of a roll-out that has reached every mon, mgr and OSD. A daemon that fails
- * afterwards is no suspect, because its template can spread no further.
+ * afterwards is no suspect, because its template can spread no further. Nor is one that a user has
+ * scaled to 0, so its record goes at once.
  */
 export async function clearChangeRecords(
   world: World,
   act: Act,
   { mgrsAreDone, osds }: { readonly mgrsAreDone: boolean; readonly osds: FoundOsds | undefined },
 ): Promise<Outcome> {
-  if (!mgrsAreDone || osds?.isUpdated !== true) return done;
   if (world.deployments.every((each) => readRecord(each) === undefined)) return done;
 
-  const down = new Set(osds.dump.osds.filter(({ up }) => up !== 1).map(({ osd }) => `osd.${osd}`));
+  const down = new Set(osds?.dump.osds.filter(({ up }) => up !== 1).map(({ osd }) => `osd.${osd}`));
   const daemons = observeFlags(updatedTypes, world, (daemon) => down.has(daemon));
-  const cleared = new Set(decideTurns(daemons).cleared);
-  const due = daemons.filter(({ daemon, found }) => cleared.has(daemon) && !isUnmanaged(found));
+  const hasEnded = mgrsAreDone && osds?.isUpdated === true;
+  const cleared = new Set(hasEnded ? decideTurns(daemons).cleared : []);
+  const due = daemons
+    .filter(({ daemon, presence }) => cleared.has(daemon) || presence === "givenUp")
+    .filter(({ found }) => readRecord(found) !== undefined && !isUnmanaged(found));
   try {
     // the records of those that serve show that the others' change is harmless, so they go last
     for (const isUp of [false, true]) {

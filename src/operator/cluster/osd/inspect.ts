@@ -21,7 +21,7 @@ import {
   prepareNode,
 } from "./devices/prepare.ts";
 import { hopelessClusters, type StoreSearch, searchStores } from "./devices/store-search.ts";
-import { findNodesWithReplacedOsds, isPurged, nodesToAskAgain } from "./leftovers.ts";
+import { confirmReplacedOsds, isPurged, nodesToAskAgain } from "./leftovers.ts";
 import {
   downOnDisks,
   findSightings,
@@ -113,7 +113,7 @@ export async function inspectStorage(
     ...deployed.flatMap((osd) =>
       before ? nodesToAskAgain(world, osd, { answers, dump: before }) : [],
     ),
-    ...(before ? findNodesWithReplacedOsds({ answers, dump: before }, deployed) : []),
+    ...(before ? await confirmReplacedOsds(world, act, { answers, dump: before }, deployed) : []),
   ]);
   const notRepeated = settings.isConfigured
     ? await lookAgain(

@@ -5,10 +5,11 @@ import { Deployment, deleteStored } from "../../../library/kube/index.ts";
 import { hasHadOsd, type OsdMap } from "../../ceph/commands/osd.ts";
 import { parseStamp } from "../../ceph/stamp.ts";
 import { presenceOf } from "../../daemons/daemon-state.ts";
+import { appLabels } from "../../daemons/labels.ts";
 import { withOsdId } from "../../daemons/lookups.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
 import type { Act } from "../for-steps/act.ts";
-import { names } from "../for-steps/names.ts";
+import { apps, names } from "../for-steps/names.ts";
 import type { World } from "../for-steps/world.ts";
 import { osdOfDeployment, type PlacedOsd, successorOf } from "../storage/placed-osd.ts";
 import { type NodeAnswer, shows } from "./moved-disks.ts";
@@ -57,7 +58,22 @@ export function nodesToAskAgain(
  * The nodes whose answer may be from before one of their OSDs was created again, as after a restore
  * of etcd: the answer shows an OSD whose successor has run, and has no Deployment.
  */
-export function findNodesWithReplacedOsds(
+export async function confirmReplacedOsds(
+  { context: { namespace } }: World,
+  { live }: Act,
+  evidence: Pick<SuccessorEvidence, "dump" | "answers">,
+  deployed: readonly PlacedOsd[],
+): Promise<string[]> {
+  if (findNodesWithReplacedOsds(evidence, deployed).length === 0) return [];
+  // a cache that is behind lacks the successor's Deployment, too
+  const now = await live.list(Deployment, { namespace, labels: appLabels(apps.osd, namespace) });
+  return findNodesWithReplacedOsds(
+    evidence,
+    now.flatMap((each) => osdOfDeployment(each) ?? []),
+  );
+}
+
+function findNodesWithReplacedOsds(
   { dump, answers }: Pick<SuccessorEvidence, "dump" | "answers">,
   deployed: readonly PlacedOsd[],
 ): string[] {

@@ -377,7 +377,7 @@ Not checked: S3 requests; if they fail, read the log of the RGWs:
     expect(small).toMatch(/--all shows each with its remedy\n$/);
   });
 
-  test("says the trouble of many daemons once", async () => {
+  test("says the trouble of many daemons once, and names them in the details", async () => {
     const { world, after } = await scene();
     for (const name of ["mgr-a", "osd-0", "osd-1", "osd-2"])
       await scale(world, `rook-ceph-${name}`, 0);
@@ -386,6 +386,9 @@ Not checked: S3 requests; if they fail, read the log of the RGWs:
     expect(summariesOf(status)).toEqual([
       expect.stringMatching(/^mgr a \(also 3 more on node1, node2 and node3\) is scaled to 0/),
     ]);
+    expect(status.problems[0]?.evidence).toContain(
+      "the others are osd.0 on node1, osd.1 on node2 and osd.2 on node3",
+    );
     expect(commandsOf(status)).toHaveLength(1);
   });
 

@@ -21,6 +21,9 @@ interface Troubled {
   readonly pod?: Stored<Pod> | undefined;
 }
 
+/** The details of a group name so many of its members. */
+const mostNamed = 50;
+
 /** One problem for each group of troubles that differ only in names and numbers. */
 export function groupTroubles<T extends Troubled>(
   all: readonly T[],
@@ -35,14 +38,14 @@ export function groupTroubles<T extends Troubled>(
     const isMany = group.length > 3;
     const nodes = [...new Set(others.flatMap(({ node }) => node?.metadata.name ?? []))];
     const counted = `${others.length} more${nodes.length === 0 ? "" : ` on ${sayObjects(nodes)}`}`;
-    const also =
-      others.length === 0
-        ? ""
-        : ` (also ${isMany ? counted : sayObjects(others.map(({ name }) => name))})`;
+    const otherNames = others.map(({ name }) => name);
+    const also = others.length === 0 ? "" : ` (also ${isMany ? counted : sayObjects(otherNames)})`;
+    const members = isMany ? [`the others are ${sayObjects(otherNames, mostNamed)}`] : [];
     const { what, detail, since } = first.trouble;
     const help = (isMany ? [first] : group).flatMap(({ trouble }) =>
       trouble === undefined ? [] : adviceOf(trouble),
     );
+    const own = rest(group, first);
     return [
       {
         summary: `${first.name}${also} ${what}`,
@@ -50,7 +53,8 @@ export function groupTroubles<T extends Troubled>(
         since,
         involves: { containers: first.trouble.isAnswer ? [] : failingContainersOf(first.pod) },
         help: [...hintsForExit(first.trouble), ...help],
-        ...rest(group, first),
+        ...own,
+        evidence: [...(own.evidence ?? []), ...members],
       },
     ];
   });

@@ -23,7 +23,6 @@ const poolOf = ({ user }: Life) => user.get(CephBlockPool, { namespace, name: "i
 /** Creates the pool, and stores volumes in it. The user may delete it at any time. */
 function* createPool(life: Life): Errand {
   life.note("the pool images is created");
-  life.hasPool = true;
   const failureDomain = life.site.on === "disks" ? "host" : "zone";
   const pool = objectOf(CephBlockPool, "images", { failureDomain, replicated: { size: 3 } });
   const annotations = { [forceDeletion]: "true" };

@@ -96,8 +96,6 @@ export class Life {
   movesMons = false;
   /** The uuids of the OSDs that the change under way replaces by new ones on the same claims. */
   migrating: readonly string[] = [];
-  /** Whether the user has created a pool for volumes. */
-  hasPool = false;
   /** How many nodes have joined since the beginning. */
   joined = 0;
   /** What happened, for the report of a failure. */
@@ -276,7 +274,7 @@ export class Life {
     if (String(world.sim.store.version()) === this.#pass.version && this.now < this.#pass.at)
       return;
     const result = await world.reconcile(clusterKey);
-    if (this.site.hasGateways || this.site.isSingle || this.hasPool) await world.reconcileOthers();
+    await world.reconcileOthers();
     const asked = result.requeueAfterMs ?? minute;
     const rarer = Math.max(asked, this.now - this.#calm.since);
     this.#pass = {

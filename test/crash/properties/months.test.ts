@@ -24,6 +24,11 @@ const runs: Readonly<Record<string, Partial<Run>>> = {
     deeds: [deed("maintenance", 90 * minute), deed("pendingPodsAreDeleted")],
   },
   "a grown cluster with one copy": { site: { ...site, hasGrown: true, keepsOneCopy: true } },
+  "a pool that was not Ready when the operator was killed": {
+    site: { ...site, hasGrown: true },
+    deeds: [deed("cephIsSlow", 2 * minute, 10 * second), deed("powerCut")],
+    turns: ["looks", "rests", "rests"],
+  },
   "the move to the host network": {
     site: { ...site, nodes: 4, hasGateways: true },
     deeds: [deed("changeNetwork")],

@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from "@jest/globals";
 import type { Status } from "../../../src/cli/diagnosis/decide.ts";
 import { loseNode } from "./months-deeds.ts";
 import { Judge, objectionsTo } from "./months-judge.ts";
-import { Life, minute, second } from "./months-life.ts";
+import { Life, minute, quickHardware, second } from "./months-life.ts";
 
 const turning = (from: Status["state"], state: Status["state"]) => (status: Status) =>
   status.state === from ? { ...status, state } : status;
@@ -65,3 +65,22 @@ test("the judge accepts the true answers", () => {
 test.each(falsifications)("the judge objects to %s", (name, _falsify, objection) => {
   expect([...(toFalseAnswers.get(name) ?? [])]).toContainEqual(expect.stringContaining(objection));
 });
+
+test("the judge counts a standstill only from the moment at which Ceph has become slow", async () => {
+  const life = await Life.begin({ nodes: 3, osdsEach: 1, on: "disks", mgrs: 1 }, quickHardware);
+  const judge = new Judge(life, ["looks"]);
+  const objectToProgress = async () => {
+    const given = await judge.look();
+    return given && objectionsTo({ ...given, status: { ...given.status, state: "progress" } });
+  };
+  await life.live(minute);
+  await judge.look();
+  await life.live(40 * minute);
+  const atRest = await objectToProgress();
+  life.slowness = { cephMs: 2 * second, apiMs: 0 };
+  const besideSlowMons = await objectToProgress();
+  life.world.sim.stop();
+
+  expect(atRest).toEqual(["it says progress, but nothing gets on"]);
+  expect(besideSlowMons).toEqual([]);
+}, 120_000);

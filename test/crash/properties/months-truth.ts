@@ -136,6 +136,8 @@ export function stageOf(life: Life): string {
     life.mgrsStartAt,
     life.kindAgainAt,
     life.failedAt,
+    // a pass may now reach its time limit, and the next one gets more time
+    life.slowness,
     user.list(Job, namespace).map(({ metadata, status }) => [metadata.uid, status?.succeeded]),
     ceph.quorum,
     ceph.pools.map(({ pool }) => pool),

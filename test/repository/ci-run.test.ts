@@ -73,7 +73,7 @@ describe(".ci/run", () => {
       "make test",
       "make test-rest",
       "make test-python",
-      "make mutants SHARE=15 TURN=commit",
+      "make mutants SHARE=20 TURN=commit",
       "make --silent build/crash.mjs build/properties.mjs",
       "make e2e",
       "cluster down --purge",

@@ -31,25 +31,25 @@ const withoutSpare = new Map<Fault, RegExp>([
   ["crashingMon", /on node3 is crash-looping.*kubectl logs/],
 ]);
 
-/** The changes that stop a mon or an OSD, and the words by which the status names each. */
-const stopping = new Map<ChangeName, RegExp>([
-  ["patchUpdate", /20\.2\.6/],
-  ["operatorUpdate", /Updating (mons|OSDs)/],
-  ["keyRotation", /key/i],
-  ["secondDrain", /node1/],
-]);
+const stopping: readonly ChangeName[] = [...updates, "secondDrain"];
+
+/** The words by which the CephCluster's own status must name a change that waits. */
+export const wordsOfCluster: Partial<Record<ChangeName, RegExp>> = {
+  patchUpdate: /20\.2\.6/,
+  operatorUpdate: /Updating (mons|OSDs)|cannot write/,
+  keyRotation: /key|cannot write/i,
+  secondDrain: /node1/,
+};
 
 const allowedWaits: readonly AllowedWait[] = [
   // a further stop would cost the quorum, or make PGs inactive
-  ...[...withoutSpare].flatMap(([fault, cause]) =>
-    [...stopping].map(
-      ([change, what]): AllowedWait => ({
-        faults: [fault],
-        changes: [change],
-        part: "change",
-        says: [what, cause],
-      }),
-    ),
+  ...[...withoutSpare].map(
+    ([fault, cause]): AllowedWait => ({
+      faults: [fault],
+      changes: stopping,
+      part: "change",
+      says: [cause],
+    }),
   ),
   // these need writes, or daemons that write when they start, and a full Ceph accepts none
   {

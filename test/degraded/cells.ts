@@ -10,7 +10,7 @@ import { filesystemIn, fsDump, isServed } from "../../src/operator/ceph/commands
 import { runFor } from "../support/go-back.ts";
 import { keyOf } from "../support/store-objects.ts";
 import type { TestWorld } from "../support/test-world.ts";
-import { findAllowedWait, updates } from "./allowed-waits.ts";
+import { findAllowedWait, updates, wordsOfCluster } from "./allowed-waits.ts";
 import { type Change, type ChangeName, changes, type Step } from "./changes.ts";
 import { degradedWorld, type Fault, faults, readyPods, statusOf, updatingWorld } from "./scene.ts";
 
@@ -79,6 +79,8 @@ async function judge(
   const allowed = findAllowedWait(cell, part);
   const words = `${said}\n${ofCluster}`;
   if (allowed === undefined) found.push(`does not happen: ${said}`);
+  else if (wordsOfCluster[cell.change]?.test(ofCluster) === false)
+    found.push(`waits without a word: ${said}`);
   else if (!allowed.says.every((each) => each.test(words)))
     found.push(`waits without its cause or its remedy: ${said}`);
   else if (first !== undefined && !new RegExp(`Updating ${first}s`, "i").test(ofCluster))

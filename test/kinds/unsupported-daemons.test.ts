@@ -92,6 +92,9 @@ describe("a cluster of Rook with daemons that the operator cannot run", () => {
 
     expect(await world.condition("Ready")).toMatchObject({ reason: "InvalidSpec" });
     expect(await readKeys()).toEqual(keys);
-    expect(await world.kube.get(Pod, { namespace, name: mgr?.metadata.name ?? "" })).toBeDefined();
+    const stuck = await world.kube.get(Pod, { namespace, name: mgr?.metadata.name ?? "" });
+    expect(stuck?.metadata.ownerReferences).toEqual([
+      expect.objectContaining({ kind: "ReplicaSet" }),
+    ]);
   });
 });

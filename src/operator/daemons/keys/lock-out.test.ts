@@ -228,7 +228,7 @@ describe("a mgr keeps its key although the mons list another Pod", () => {
     });
 
     expect(await tendBeside(world, "repair", 300)).toBeUndefined();
-    expect(await tendBeside(world, "gone", 300)).toBeDefined();
+    expect(await tendBeside(world, "gone", 300)).toMatch(/^A[\w+/]{30,}=*$/);
   });
 
   test("if the mons have only just formed their quorum, as after a loss of power", async () => {

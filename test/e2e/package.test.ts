@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import manifest from "../../package.json" with { type: "json" };
 import { version } from "../../src/operator/version.ts";
 import { Demo } from "./support/demo.ts";
-import { eventually } from "./support/eventually.ts";
 import { commandsOf, filledIn } from "./support/reader.ts";
 import { run } from "./support/run.ts";
 import { testCluster, top } from "./support/test-cluster.ts";
@@ -250,12 +249,11 @@ describe.each(ways)("the demo, installed from %s", (_way, folder) => {
     );
   });
 
-  test("serves another operator, which becomes the leader", async () => {
+  test("serves another operator, which waits for the Lease of the demo's", async () => {
     const operator = start("npx jackdaw operator");
     try {
-      await eventually("it holds the Lease", async () =>
-        expect(await demo.kubectl(["get", "leases", "-o", "name"])).toContain("lease"),
-      );
+      // npx can lose a Ctrl-C that comes while it starts the program
+      await operator.until("Waiting for the leader's Lease");
     } finally {
       await operator.interrupt();
     }

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { eventually } from "./eventually.ts";
+import { interruptGroup } from "./interrupt.ts";
 import { type RunOptions, run } from "./run.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
@@ -65,13 +66,7 @@ export class Demo {
   }
 
   /** Ctrl-C, and waits until all of it has ended. Does nothing where it has. */
-  async interrupt(): Promise<void> {
-    if (
-      this.child.exitCode === null &&
-      this.child.signalCode === null &&
-      this.child.pid !== undefined
-    )
-      process.kill(-this.child.pid, "SIGINT");
-    await this.ended;
+  interrupt(): Promise<void> {
+    return interruptGroup(this.child, this.ended);
   }
 }

@@ -1,14 +1,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { interruptGroup } from "./interrupt.ts";
 import { testCluster, top } from "./test-cluster.ts";
 
 /** An operator that runs on this machine, by `make run`, with the cluster's admin's rights. */
 export class LocalOperator {
   private readonly child: ChildProcess;
+  private readonly ended: Promise<unknown>;
   private output = "";
 
   private constructor(child: ChildProcess) {
     this.child = child;
+    this.ended = once(child, "close");
     const keep = (chunk: Buffer) => {
       this.output = (this.output + chunk.toString()).slice(-100_000);
     };
@@ -47,15 +50,7 @@ export class LocalOperator {
    * Asks it to end, as Ctrl-C does, and waits until it has. Does nothing where it has ended
    * already.
    */
-  async stop(): Promise<void> {
-    if (
-      this.child.exitCode !== null ||
-      this.child.signalCode !== null ||
-      this.child.pid === undefined
-    )
-      return;
-    const ended = once(this.child, "close");
-    process.kill(-this.child.pid, "SIGINT");
-    await ended;
+  stop(): Promise<void> {
+    return interruptGroup(this.child, this.ended);
   }
 }

@@ -12,8 +12,8 @@ let folder = "";
 let disk = "";
 
 /**
- * The kernel and the disk tools are real. An OSD is only a label here; `several-osds.test.ts` has
- * real ones.
+ * The kernel and the disk tools are real. An OSD is only a label here; `long/several-osds.test.ts`
+ * has real ones.
  */
 const withoutCeph = `
 ANSWER, DATA, mon_key = WANTED["folder"] + "/answer", WANTED["folder"], "key"

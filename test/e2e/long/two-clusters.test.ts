@@ -1,18 +1,18 @@
 import { readFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import type { Deployment, Pod, Secret } from "../../src/library/kube/kinds.ts";
-import type { KubeObject } from "../../src/library/kube/object.ts";
+import type { Deployment, Pod, Secret } from "../../../src/library/kube/kinds.ts";
+import type { KubeObject } from "../../../src/library/kube/object.ts";
 import {
   type CephClusterObject,
   cephCluster,
   clusterName,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 const second = "rook-ceph-second";
 const doNotReconcile = "ceph.rook.io/do-not-reconcile";
@@ -24,7 +24,7 @@ describe("two CephClusters under one operator", () => {
     const disks = [await testCluster.addDisk(1), await testCluster.addDisk(2)] as const;
     await operator.deploy();
     const manifest = await readFile(
-      new URL("../../manifests/second-cluster.yaml", import.meta.url),
+      new URL("../../../manifests/second-cluster.yaml", import.meta.url),
       "utf8",
     );
     const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
-import type { OsdTree } from "../../src/operator/ceph/commands/osd.ts";
+import type { CephBlockPool } from "../../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
+import type { OsdTree } from "../../../src/operator/ceph/commands/osd.ts";
 import {
   ceph,
   cephCluster,
@@ -8,11 +8,11 @@ import {
   deployToolbox,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, kubectl } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, kubectl } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 describe("two nodes with two OSDs on one disk each", () => {
   let disks: string[];

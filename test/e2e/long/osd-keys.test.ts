@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Pod } from "../../src/library/kube/kinds.ts";
+import type { Pod } from "../../../src/library/kube/kinds.ts";
 import {
   ceph,
   cephCluster,
@@ -7,11 +7,11 @@ import {
   readCephCluster,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 interface Entity {
   readonly key: string;

@@ -684,6 +684,8 @@ function inChart(object: KubeObject): unknown {
     ...(namespace === undefined ? {} : { namespace }),
     name,
     [object.kind === "CustomResourceDefinition" ? "annotations" : "labels"]: expect.anything(),
+    // Helm keeps the accounts and permissions of the daemons, too
+    ...(/^rook-ceph-(default|mgr|osd)/.test(name ?? "") && { annotations: expect.anything() }),
   };
   // each setting is a value
   if (object.kind === "ConfigMap")

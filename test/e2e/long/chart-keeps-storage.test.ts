@@ -118,7 +118,7 @@ test.each(helmVersions)(
 );
 
 test.each(helmVersions)(
-  "the documented uninstall with Helm %i leaves no storage and no CRD",
+  "the documented uninstall with Helm %i leaves no storage, no account and no CRD",
   (version) =>
     withHelmBench(version, async ({ helm, kubectl, list, shell }) => {
       await helm(["install", "rook-ceph", chart("rook-ceph"), "--create-namespace"]);
@@ -142,7 +142,7 @@ test.each(helmVersions)(
       // without the step that confirms the clean-up
       await shell(blocks.filter((block) => !block.includes("confirmation")).join(""));
 
-      expect(await list("storageclasses")).toEqual({});
+      expect(await list("storageclasses,serviceaccounts,roles,rolebindings")).toEqual({});
       expect(
         Object.keys(await list("crds")).filter((name) => !name.endsWith(".csi.ceph.io")),
       ).toEqual([]);

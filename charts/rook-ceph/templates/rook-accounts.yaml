@@ -1,2 +1,0 @@
-{{- include "common.readValues" . }}
-{{- if .Values.rbacEnable }}{{ include "common.rookAccounts" . }}{{ end }}

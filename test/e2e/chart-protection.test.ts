@@ -54,6 +54,52 @@ describe("the objects of the chart rook-ceph-cluster", () => {
   );
 });
 
+describe("a user's own sync options for Argo CD", () => {
+  const key = "argocd.argoproj.io/sync-options";
+
+  test.each([
+    ["Replace=true", true, "Replace=true,Prune=false"],
+    ["PruneLast=true", true, "PruneLast=true,Prune=false"],
+    ["Replace=true, Prune=confirm", true, "Replace=true, Prune=confirm"],
+    ["Replace=true", false, "Replace=true"],
+  ])("%s with deletionProtection %s become %s", async (given, deletionProtection, expected) => {
+    const annotations = { [key]: given };
+    const storageClass = { enabled: true, name: "images", annotations };
+
+    const objects = await renderValues("rook-ceph-cluster", {
+      deletionProtection,
+      cephClusterMetadata: { annotations },
+      cephBlockPools: [{ name: "images", spec: { replicated: { size: 3 } }, storageClass }],
+    });
+
+    for (const name of ["CephCluster rook-ceph", "StorageClass images"])
+      expect(objects[name]?.metadata.annotations?.[key]).toBe(expected);
+  });
+});
+
+test("the operator's chart keeps what the daemons' Pods need, and no permission of the operator", async () => {
+  const objects = await renderValues(
+    "rook-ceph",
+    {},
+    { args: ["--api-versions=security.openshift.io/v1"] },
+  );
+
+  const kept = Object.entries(objects).filter(
+    ([, { metadata }]) => metadata.annotations?.["helm.sh/resource-policy"] === "keep",
+  );
+  expect(kept.map(([name]) => name).sort()).toEqual([
+    "Role rook-ceph-osd-key-rotation",
+    "RoleBinding rook-ceph-osd-key-rotation",
+    "SecurityContextConstraints rook-ceph",
+    "SecurityContextConstraints rook-ceph-csi",
+    "ServiceAccount rook-ceph-default",
+    "ServiceAccount rook-ceph-mgr",
+    "ServiceAccount rook-ceph-nvmeof",
+    "ServiceAccount rook-ceph-osd",
+    "ServiceAccount rook-ceph-rgw",
+  ]);
+});
+
 describe("the manifests", () => {
   test.each([
     ["nothing else", "", undefined, ["rook-ceph"]],

@@ -37,7 +37,7 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: {{ .class.name | quote }}
-  {{- include "cluster.marks" (dict "labels" .class.labels "annotations" (merge dict (.class.annotations | default dict) $default (include "cluster.protection" .root | fromYaml))) | trim | nindent 2 }}
+  {{- include "cluster.marks" (dict "labels" .class.labels "annotations" (include "cluster.withProtection" (list .root (merge dict (.class.annotations | default dict) $default)) | fromYaml)) | trim | nindent 2 }}
 provisioner: {{ .provisioner | quote }}
 parameters:
   {{- toYaml $parameters | nindent 2 }}

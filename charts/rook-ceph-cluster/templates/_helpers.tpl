@@ -57,26 +57,31 @@
 {{- end }}
 
 {{- /*
-The annotations against Argo CD's pruning and Helm's deletions, unless the values turn them off. Argo CD's option would not do in an
-Application: a single sync can replace those.
+The user's annotations with those against Argo CD's pruning and Helm's deletions, unless the values turn them off: `list $root $annotations`.
+Argo CD's option would not do in an Application: a single sync can replace those. All sync options of an object share one annotation, so ours
+joins the user's, unless those say how to prune.
 */}}
-{{- define "cluster.protection" }}
-{{- if include "cluster.isProtected" . }}argocd.argoproj.io/sync-options: Prune=false{{ end }}
-{{ include "cluster.keptByHelm" . }}
+{{- define "cluster.withProtection" }}
+{{- $root := first . }}
+{{- $annotations := merge dict (last . | default dict) (include "cluster.keptByHelm" $root | fromYaml) }}
+{{- $key := "argocd.argoproj.io/sync-options" }}
+{{- $options := get $annotations $key | default "" | toString }}
+{{- if and (include "cluster.isProtected" $root) (not (regexMatch "(^|,)\\s*Prune=" $options)) }}
+{{- $_ := set $annotations $key (list $options "Prune=false" | compact | join ",") }}
+{{- end }}
+{{- toYaml $annotations }}
 {{- end }}
 
-{{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`. */}}
+{{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`, with optional `labels` and `annotations`. */}}
 {{- define "cluster.object" }}
+{{- $annotations := include "cluster.withProtection" (list .root .annotations) | fromYaml }}
 ---
 apiVersion: ceph.rook.io/v1
 kind: {{ .kind }}
 metadata:
   name: {{ .name | quote }}
   namespace: {{ .root.Release.Namespace | quote }}
-  {{- with include "cluster.protection" .root | fromYaml }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "cluster.marks" (dict "labels" .labels "annotations" $annotations) | trim | nindent 2 }}
 spec:
   {{- .spec | default dict | toYaml | nindent 2 }}
 {{- end }}

@@ -29,15 +29,8 @@
 {{- end }}
 {{- end }}
 {{- $metadata := deepCopy (.Values.cephClusterMetadata | default dict) }}
-{{- $_ := set $metadata "annotations" (merge dict $metadata.annotations (include "cluster.protection" . | fromYaml)) }}
+{{- $_ := set $metadata "annotations" (merge dict $metadata.annotations) }}
 {{- if $connections.requireMsgr2 }}{{ $_ := set $metadata.annotations $mark $source }}{{ end }}
 {{- /* Argo CD cannot look at the running version, so the operator decides whether this image is a major upgrade. */}}
 {{- if include "cluster.hasDefaultTag" . }}{{ $_ := set $metadata.annotations "ceph.rook.io/default-image" (include "cluster.image" .) }}{{ end }}
-apiVersion: ceph.rook.io/v1
-kind: CephCluster
-metadata:
-  name: {{ include "cluster.name" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  {{- include "cluster.marks" $metadata | trim | nindent 2 }}
-spec:
-  {{- toYaml $spec | nindent 2 }}
+{{- include "cluster.object" (dict "root" . "kind" "CephCluster" "name" (include "cluster.name" .) "labels" $metadata.labels "annotations" $metadata.annotations "spec" $spec) }}

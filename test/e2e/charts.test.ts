@@ -133,10 +133,11 @@ describe("a cluster that Helm 4 installs", () => {
     ).toBe(configOverride.trim());
   });
 
-  test("is gone after helm uninstall, except for the CRDs, and the drivers after the documented commands", async () => {
+  test("is gone after helm uninstall, except for the CRDs, and the drivers and accounts after the documented commands", async () => {
     await expectUninstalled({ version: 4 });
-    const [, drivers = ""] = commandsOf("docs/operate/uninstall.md", "If you installed the charts");
-    await reader.do(drivers);
+    const blocks = commandsOf("docs/operate/uninstall.md", "If you installed the charts");
+    for (const block of blocks.filter((each) => each.includes("serviceaccount")))
+      await reader.do(block);
 
     expect(await namesOf("drivers.csi.ceph.io,operatorconfigs.csi.ceph.io")).toEqual([]);
     expect(

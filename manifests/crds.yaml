@@ -2120,7 +2120,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it. Existing keys return to `aes` only with a higher `keyGeneration`.
                               enum:
                                 - aes
                                 - aes256k
@@ -2154,7 +2154,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it. Existing keys return to `aes` only with a higher `keyGeneration`.
                               enum:
                                 - aes
                                 - aes256k
@@ -2183,7 +2183,7 @@ spec:
                                 - KeyGeneration
                             keyType:
                               type: string
-                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.
+                              description: Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it. Existing keys return to `aes` only with a higher `keyGeneration`.
                               enum:
                                 - aes
                                 - aes256k

@@ -6,7 +6,10 @@ import { defineCrd } from "./define-crd.ts";
 
 const driverSpec = {
   type: "object",
-  properties: { kernelMountOptions: { type: "object", additionalProperties: { type: "string" } } },
+  properties: {
+    kernelMountOptions: { type: "object", additionalProperties: { type: "string" } },
+    imageSet: { type: "object", properties: { name: { type: "string" } } },
+  },
 };
 
 /** The kinds of ceph-csi-operator that the operator only reads, with the fields that it uses. */

@@ -318,7 +318,7 @@ rules:
     verbs: [create, get, update]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [rook-ceph-csi-config]
+    resourceNames: [rook-ceph-csi-config, rook-csi-operator-image-set-configmap]
     verbs: [get]
   - apiGroups: [""]
     resources: [configmaps]

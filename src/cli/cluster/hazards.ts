@@ -23,6 +23,7 @@ import { configDump } from "../../operator/ceph/commands/config.ts";
 import { crushDump } from "../../operator/ceph/commands/crush.ts";
 import { withTimeout } from "../../operator/ceph/limits.ts";
 import { orUndefined } from "../../operator/ceph/or-undefined.ts";
+import { nodesWithOldKernels } from "../../operator/cluster/for-commands.ts";
 import { classesOf } from "../../operator/csi/observe/drivers.ts";
 import { apps, names } from "../../operator/daemons/names.ts";
 import { boundTo } from "../../operator/daemons/pod/pods.ts";
@@ -70,7 +71,7 @@ export interface HazardScene
   readonly objects: readonly KubeObject[];
   readonly classes: readonly Stored<StorageClass>[];
   readonly override: ConfigMap | undefined;
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
 }
 
 /** The hazards of a cluster and its objects, as its operator would find them. */
@@ -94,6 +95,8 @@ function hazardsWithHidden(scene: HazardScene): ObjectHazard[] {
     operatorPods,
     cephVersion: versionOf(cluster),
     architectures: architecturesOf(nodes),
+    withoutAes256k: nodesWithOldKernels(nodes),
+    csiKeys: cluster.status?.cephx?.csi,
   };
   const ofCluster = [
     ...(override === undefined || isExternal(cluster) ? [] : [override]),

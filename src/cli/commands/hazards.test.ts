@@ -1,10 +1,15 @@
 import { describe, expect, test } from "@jest/globals";
 import { stringify } from "yaml";
 import { decideChecked } from "../../../test/support/decide-checked.ts";
+import { installDrivers, setKernel } from "../../../test/support/key-types.ts";
 import { operatorDeployment, secretsOf, statusScene } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { stretchMons, stretchZones, zoneLabel } from "../../../test/support/stretch-cluster.ts";
-import { createTestWorld, type TestWorldOptions } from "../../../test/support/test-world.ts";
+import {
+  createTestWorld,
+  type TestWorld,
+  type TestWorldOptions,
+} from "../../../test/support/test-world.ts";
 import {
   ConfigMap,
   Deployment,
@@ -51,6 +56,8 @@ interface Sample {
   /** Changes Ceph without a spec. */
   readonly inCeph?: (ceph: Ceph) => Promise<void>;
   readonly object?: readonly [Kind, KubeObject];
+  /** Brings about what the other fields cannot. */
+  readonly arrange?: (world: TestWorld) => Promise<void>;
 }
 
 const rbdClass = (parameters: object): Sample => ({
@@ -104,6 +111,12 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
   },
   OperatorLacksNetwork: {
     start: { spec: { network: { provider: "multus", selectors: { public: "storage" } } } },
+  },
+  KernelLacksKeyType: {
+    arrange: async (world) => {
+      await installDrivers(world, { kernel: "7.0.1" });
+      await setKernel(world, "node1", "6.12.4");
+    },
   },
   SiteHasOneNode: {
     start: {
@@ -221,6 +234,7 @@ async function sceneOf(code: HazardCode) {
   if (override) await kube.mergePatch(ConfigMap, overrideKey, { data: { config: override } });
   if (object) await kube.create(...object);
   await inCeph?.(connector.admin());
+  await samples[code].arrange?.(world);
   for (const osd of connector.state()?.osds.values() ?? []) osd.used = used;
 
   const inFiles = async () => {

@@ -11,6 +11,7 @@ import { classesOf } from "../csi/observe/drivers.ts";
 import { daemonPlaces } from "../hazards/daemon-places.ts";
 import { acceptedBy, findHazards, type Hazard } from "../hazards/find-hazards.ts";
 import type { HazardFacts } from "../hazards/hazard.ts";
+import { keyRules } from "../hazards/key-rules.ts";
 import { hasNodesToSpare, needsPoolSpecs } from "../hazards/node-rules.ts";
 import { spaceRules } from "../hazards/space-rules.ts";
 import {
@@ -22,6 +23,7 @@ import { hazardResult } from "../reconciler/pass/hazard-result.ts";
 import { doneFor, recheck } from "../reconciler/pass/outcome.ts";
 import type { Act } from "./for-steps/act.ts";
 import { objectsWithPools } from "./for-steps/objects-with-pools.ts";
+import { nodesWithOldKernels } from "./for-steps/old-kernels.ts";
 import type { StepResult } from "./for-steps/outcome.ts";
 import type { ClusterEvent } from "./for-steps/reasons.ts";
 import type { World } from "./for-steps/world.ts";
@@ -50,6 +52,16 @@ export async function checkHazards(
   ];
   const isNewSpec = cluster.status?.observedGeneration !== cluster.metadata.generation;
   return { ...hazardResult(hazards), notes: isNewSpec ? hazards.flatMap(eventsOf) : [] };
+}
+
+/** Reports the nodes that cannot use the keys of the CSI drivers. It changes nothing. */
+export function checkKeyHazards(
+  { cluster, nodes }: World,
+  csiKeys: HazardFacts["csiKeys"],
+): StepResult<never> {
+  const withoutAes256k = nodesWithOldKernels(nodes);
+  const hazards = findHazards(cluster, { operator: "jackdaw", cluster, csiKeys, withoutAes256k });
+  return hazardResult(hazards.filter(({ code }) => code in keyRules));
 }
 
 /**

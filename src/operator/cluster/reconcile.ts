@@ -6,7 +6,7 @@ import { ensureCrashCollectors } from "./agents/crash-collectors.ts";
 import { ensureExporters } from "./agents/exporters.ts";
 import { ensureLogCollectors } from "./agents/log-collectors.ts";
 import { checkClaims } from "./check-claims.ts";
-import { checkCephHazards, checkHazards, checkSpace } from "./check-hazards.ts";
+import { checkCephHazards, checkHazards, checkKeyHazards, checkSpace } from "./check-hazards.ts";
 import { clearChangeRecords } from "./clear-change-records.ts";
 import { ensureConfig } from "./config/step.ts";
 import { ensureCsi } from "./csi/step.ts";
@@ -51,7 +51,7 @@ export interface ClusterFindings {
   readonly identity?: Pick<ClusterIdentity, "fsid"> | undefined;
   readonly versions?: Versions | undefined;
   readonly osds?: { readonly wanted: number; readonly up: number } | undefined;
-  /** The generations of the keys whose rotation the spec allows. */
+  /** The generations and types of keys, for `status.cephx`. */
   readonly cephx?: KeyStatus | undefined;
   /** The progress of the deletion, if the cluster is being deleted. */
   readonly deletion?: Deletion;
@@ -159,6 +159,7 @@ export async function reconcileCluster(
   // Run the checks that only report
   const inCeph = { osdMap: osds.found?.dump, settings: config.found?.settings };
   const hazards = await run("hazards in ceph", checkCephHazards, inCeph);
+  report(checkKeyHazards(world, csi.found?.csi));
   await run("space", checkSpace, { ...inCeph, ...hazards.found });
   await run("health", checkClusterHealth);
 

@@ -5,6 +5,7 @@ import { classRules } from "./class-rules.ts";
 import { clusterRules } from "./cluster-rules.ts";
 import { deviceRules } from "./device-rules.ts";
 import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
+import { keyRules } from "./key-rules.ts";
 import { minSizeRules } from "./min-size-rules.ts";
 import { nfsRules } from "./nfs-rules.ts";
 import { nodeRules } from "./node-rules.ts";
@@ -24,6 +25,7 @@ export const hazardRules = {
   ...versionRules,
   ...permissionRules,
   ...clusterRules,
+  ...keyRules,
   ...stretchRules,
   ...deviceRules,
   ...resourceRules,

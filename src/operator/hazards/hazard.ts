@@ -19,6 +19,14 @@ export interface HazardFacts {
   readonly cephVersion?: CephVersion | undefined;
   /** The values of the nodes' label `kubernetes.io/arch`. */
   readonly architectures?: readonly string[] | undefined;
+  /** The nodes whose kernels are too old for keys of the type aes256k. */
+  readonly withoutAes256k?:
+    | readonly { readonly name: string; readonly kernel: string }[]
+    | undefined;
+  /** The keys that the CSI drivers have, in the form of `status.cephx.csi`. */
+  readonly csiKeys?:
+    | { readonly keyType?: string | undefined; readonly keyGeneration?: number | undefined }
+    | undefined;
   readonly crush?: CrushMap | undefined;
   readonly osdMap?: OsdMap | undefined;
   readonly use?: readonly OsdUse[] | undefined;

@@ -87,6 +87,10 @@ describe("the quick start", () => {
   async function startCeph(): Promise<void> {
     await follow("Install the operator");
     await keepDriversOnKernelNode();
+    // the guest may join only after the operator has created the drivers' keys
+    await reader.do(
+      `echo '  security: { cephx: { csi: { keyType: aes } } }' >>manifests/cluster-test.yaml`,
+    );
     await follow("Start Ceph", [0, 2]);
     await reader.do(
       `sed -i 's/size: 3/{ size: 1, requireSafeReplicaSize: false }/; s/instances: 2/instances: 1/' manifests/examples/object-store.yaml

@@ -27,8 +27,11 @@ export interface UserFacts extends UsersInCeph {
 export interface UserPlan {
   readonly name: string;
   readonly generation: number;
-  /** The type of its key, if it has to be created. */
-  readonly type: CephxKeyType;
+  /**
+   * The type of its key, if it has to be created. Undefined if neither the spec nor an earlier key
+   * decides it.
+   */
+  readonly type: CephxKeyType | undefined;
   /**
    * Users of earlier generations: those to remove once the Secret has the new one, and the number
    * of those that stay.
@@ -77,11 +80,9 @@ export function decideUser(user: CsiUser, facts: UserFacts): UserPlan {
   // only Rook's status tells the keys that are older than its generations from the first generation
   const generation =
     suffixOf(user, present) || Math.min(1, keyRecordOf(facts.inStatus)?.keyGeneration ?? 1);
-  // Linux before 7.0 and Ceph-CSI before 3.17.1 know only aes
+  // the nodes and the drivers are known to accept the type of the previous key
   const usual =
-    facts.allowedCiphers?.includes("aes") === false
-      ? "aes256k"
-      : (cephxKeyType(newest?.key ?? "") ?? "aes");
+    facts.allowedCiphers?.includes("aes") === false ? "aes256k" : cephxKeyType(newest?.key ?? "");
   const type = hasTypes ? (settings.type ?? usual) : "aes";
   const next =
     newest === undefined || isLost ? undefined : nextGeneration(settings, generation, newest.key);

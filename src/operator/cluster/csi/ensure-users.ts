@@ -13,8 +13,9 @@ import {
 } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import type { KeyringEntry } from "../../ceph/keyring.ts";
-import { explainObstacle } from "../../daemons/keys/explain.ts";
+import { explainObstacle, explainStrongerType } from "../../daemons/keys/explain.ts";
 import { keySupport } from "../../daemons/keys/key-rotation.ts";
+import { keepsStrongerType } from "../../daemons/keys/rotate-user-key.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -26,13 +27,13 @@ import type { World } from "../for-steps/world.ts";
 import { csiSecret, secretType } from "./build.ts";
 import { type CsiUser, csiUsers } from "./csi-users.ts";
 import { decideUser, suffixOf, type UserFacts, type UserPlan, type UsersInCeph } from "./decide.ts";
-import { type CsiFact, explainCsi } from "./explain.ts";
-import { type Mounts, mountHold, observeMounts } from "./mounts.ts";
+import { explainCsi, explainHeldUsers } from "./explain.ts";
+import { chooseFirstKeyType } from "./first-key-type.ts";
+import { type HeldUser, type Mounts, mountHold, observeMounts } from "./mounts.ts";
 
-/**
- * The result for one user or for all: remarks, and the state of the keys if the spec allows their
- * rotation.
- */
+const field = "security.cephx.csi";
+
+/** The result for one user or for all. */
 interface Ensured {
   readonly remarks: readonly string[];
   readonly status?: KeyStatus["csi"];
@@ -41,6 +42,11 @@ interface Ensured {
    * election.
    */
   readonly recheckAfterMs?: number | undefined;
+}
+
+/** The result for one user, with those of its earlier generations that mounts may still use. */
+interface EnsuredUser extends Ensured {
+  readonly held: readonly HeldUser[];
 }
 
 /**
@@ -64,7 +70,7 @@ export async function ensureCsiUsers(
   const { isRotated, generation, type } = spec.security.cephx.csi;
   const entries = isRotated || generation > 0 ? await authList(act.ceph) : [];
   const support = keySupport(versions?.plan, world.ceph.versions);
-  const results: Ensured[] = [];
+  const results: EnsuredUser[] = [];
   // one after another: the first may have to allow the key type
   for (const user of csiUsers)
     results.push(await ensureUser(world, act, user, { entries, support }));
@@ -72,28 +78,41 @@ export async function ensureCsiUsers(
   return {
     remarks: [
       ...new Set(results.flatMap(({ remarks }) => remarks)),
+      ...explainHeldUsers(results.flatMap(({ held }) => held)),
       ...(old.length > 0 ? [explainCsi({ type: "oldKernels", nodes: old })] : []),
     ],
     recheckAfterMs: results
       .flatMap(({ recheckAfterMs }) => recheckAfterMs ?? [])
       .sort((a, b) => a - b)[0],
-    // that of the user whose rotation is furthest behind
-    status: results
-      .flatMap(({ status }) => status ?? [])
-      .sort(
-        (a, b) =>
-          (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0) ||
-          (b.priorKeyCount ?? 0) - (a.priorKeyCount ?? 0),
-      )[0],
+    status: chooseStatus(world, results),
   };
 }
 
+/**
+ * The state of the user whose rotation is furthest behind. Without a rotation, it is reported only
+ * for keys of the type aes256k, so that the commands can tell which nodes lack that type. A pass
+ * that reports nothing leaves the previous entry, so a return to aes is reported too.
+ */
+function chooseStatus({ context, cluster }: World, results: readonly Ensured[]): Ensured["status"] {
+  const [oldest] = results
+    .flatMap(({ status }) => status ?? [])
+    .sort(
+      (a, b) =>
+        (a.keyGeneration ?? 0) - (b.keyGeneration ?? 0) ||
+        (b.priorKeyCount ?? 0) - (a.priorKeyCount ?? 0),
+    );
+  const types = [oldest?.keyType, cluster.status?.cephx?.csi?.keyType];
+  const isReported = context.spec.security.cephx.csi.isRotated || types.includes("aes256k");
+  return isReported ? oldest : undefined;
+}
+
 async function ensureUser(
-  { context, cluster, nodes }: World,
+  world: World,
   act: Act,
   user: CsiUser,
   inCeph: UsersInCeph,
-): Promise<Ensured> {
+): Promise<EnsuredUser> {
+  const { context, cluster, nodes } = world;
   const key = { namespace: context.namespace, name: user.secret };
   const found = await act.kube.get(Secret, key);
   const named = secretText(found, "userID") ?? secretText(found, "adminID");
@@ -101,7 +120,7 @@ async function ensureUser(
     found !== undefined &&
     (found.type !== secretType || (named !== undefined && suffixOf(user, named) === undefined))
   )
-    return { remarks: [explainCsi({ type: "foreignSecret", key })] };
+    return { remarks: [explainCsi({ type: "foreignSecret", key })], held: [] };
   const { cephx } = context.spec.security;
   const { plan, existing } = await planUser(act.ceph, user, {
     ...inCeph,
@@ -114,10 +133,11 @@ async function ensureUser(
     plan.name === named
       ? (secretText(found, "userKey") ?? secretText(found, "adminKey"))
       : undefined;
+  const chooseType = async () => plan.type ?? (await chooseFirstKeyType(world, act));
   const userKey = await ensureKey(
     act.ceph,
     { entity: `client.${plan.name}`, caps: user.caps },
-    { existing, known, type: plan.type },
+    { existing, known, chooseType },
   );
   await act.apply(
     Secret,
@@ -129,22 +149,16 @@ async function ensureUser(
     secret: user.secret,
     mounts,
   });
-  return {
-    recheckAfterMs,
-    remarks: [
-      ...(plan.obstacle === undefined
-        ? []
-        : [explainObstacle("security.cephx.csi", plan.obstacle)]),
-      ...held.map(explainCsi),
-    ],
-    status: cephx.csi.isRotated
-      ? {
-          keyGeneration: plan.generation,
-          keyType: cephxKeyType(userKey) ?? "",
-          priorKeyCount: plan.kept + held.length,
-        }
-      : undefined,
+  const remarks: string[] = [];
+  if (plan.obstacle !== undefined) remarks.push(explainObstacle(field, plan.obstacle));
+  if (keepsStrongerType(cephx.csi, plan.generation, userKey))
+    remarks.push(explainStrongerType(field, plan.generation));
+  const status = {
+    keyGeneration: plan.generation,
+    keyType: cephxKeyType(userKey) ?? "",
+    priorKeyCount: plan.kept + held.length,
   };
+  return { recheckAfterMs, remarks, held, status };
 }
 
 /**
@@ -174,8 +188,8 @@ async function removeUnused(
   act: Act,
   names: readonly string[],
   { secret, mounts }: { readonly secret: string; readonly mounts: Mounts | undefined },
-): Promise<{ readonly held: readonly CsiFact[]; readonly recheckAfterMs: number | undefined }> {
-  const held: CsiFact[] = [];
+): Promise<{ readonly held: readonly HeldUser[]; readonly recheckAfterMs: number | undefined }> {
+  const held: HeldUser[] = [];
   let recheckAfterMs: number | undefined;
   for (const user of names.map((name) => `client.${name}`)) {
     const hold = mounts && mountHold(user, mounts);
@@ -193,7 +207,7 @@ async function removeUnused(
       await authRemove(permit, user);
       recheckAfterMs = recheck.change;
     } else if (hold !== undefined) {
-      held.push({ type: "userHeld", user, hold });
+      held.push({ user, hold });
       if (hold.type === "youngQuorum") recheckAfterMs ??= hold.leftMs;
     }
   }
@@ -202,7 +216,7 @@ async function removeUnused(
 
 /**
  * Ensures the user in Ceph, and returns its key. `known` is the key in its Secret, which volumes
- * may use; `type` is that of a new key.
+ * may use. `chooseType` runs only for a new key.
  */
 async function ensureKey(
   ceph: Ceph,
@@ -210,11 +224,11 @@ async function ensureKey(
   {
     existing,
     known,
-    type,
+    chooseType,
   }: {
     readonly existing: AuthEntry | undefined;
     readonly known: string | undefined;
-    readonly type: CephxKeyType;
+    readonly chooseType: () => Promise<CephxKeyType>;
   },
 ): Promise<string> {
   if (existing !== undefined) {
@@ -226,5 +240,6 @@ async function ensureKey(
     return known;
   }
   // only a new user gets its type allowed, so that an administrator can forbid `aes` again
-  return (await authGetOrCreate(ceph, entity, caps, await allowKeyType(ceph, type))).key;
+  const type = await allowKeyType(ceph, await chooseType());
+  return (await authGetOrCreate(ceph, entity, caps, type)).key;
 }

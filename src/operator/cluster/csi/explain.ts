@@ -1,8 +1,8 @@
 import type { ObjectKey } from "../../../library/kube/index.ts";
 import { rooksCsiConfig } from "../../csi/observe/rooks-config.ts";
-import { sayObjects } from "../../text.ts";
+import { plural, sayObjects } from "../../text.ts";
 import { formatOldKernels, type NodeKernel } from "../for-steps/old-kernels.ts";
-import type { MountHold } from "./mounts.ts";
+import type { HeldUser, MountHold } from "./mounts.ts";
 
 /** Facts to report about the CSI drivers' objects. */
 export type CsiFact =
@@ -33,8 +33,6 @@ export type CsiFact =
   | { readonly type: "keyTypeRefused"; readonly words: string }
   /** The spec requests keys that these nodes cannot use. */
   | { readonly type: "oldKernels"; readonly nodes: readonly NodeKernel[] }
-  /** The spec no longer keeps this user of an earlier generation, but a mount may need it. */
-  | { readonly type: "userHeld"; readonly user: string; readonly hold: MountHold }
   /** These ClientProfiles are being deleted. */
   | {
       readonly type: "profilesLeft";
@@ -58,9 +56,7 @@ export function explainCsi(fact: CsiFact): string {
     case "keyTypeRefused":
       return `Waiting for the mons to create keys of the type that the CSI drivers need: ${fact.words}`;
     case "oldKernels":
-      return `security.cephx.csi.keyType ${formatOldKernels(fact.nodes)}; unless your distribution has added this type, the kernel cannot mount volumes: set aes`;
-    case "userHeld":
-      return `the operator keeps the earlier CSI user ${fact.user}, because ${explainHold(fact.hold, fact.user)}`;
+      return `security.cephx.csi.keyType ${formatOldKernels(fact.nodes)}; unless your distribution has added this type, the kernel cannot mount volumes: set aes, and raise keyGeneration if the keys exist`;
     case "profilesLeft":
       return `Waiting for ceph-csi-operator to release ClientProfile ${fact.names.join(", ")}; if it is no longer installed, run "kubectl -n ${fact.namespace} patch clientprofile ${fact.names[0] ?? ""} --type merge -p '{"metadata":{"finalizers":null}}'"`;
   }
@@ -81,14 +77,34 @@ export function explainHowToGetDriver(
   return `${create}, or create the class again with another provisioner: there is ${sayObjects(drivers)}`;
 }
 
-function explainHold(hold: MountHold, user: string): string {
-  if (hold.type === "youngQuorum")
+/** One sentence for the users that are kept for the same reason. */
+export function explainHeldUsers(held: readonly HeldUser[]): string[] {
+  const byReason = Map.groupBy(held, ({ hold }) => hold.type);
+  return [...byReason].map(([reason, group]) => {
+    const users = group.map(({ user }) => user);
+    const subject = `${plural(users.length, "user", "users")} ${sayObjects(users)}`;
+    return `the operator keeps the earlier CSI ${subject}, because ${sayHold(reason, group)}`;
+  });
+}
+
+function sayHold(reason: MountHold["type"], held: readonly HeldUser[]): string {
+  if (reason === "youngQuorum")
     return "mounts may not have reconnected since the last election of the mons";
-  const byForce = `if the key has leaked, run "ceph auth rm ${user}", after which mounts with it hang`;
-  if (hold.type === "absentMons")
-    return `mounts may be waiting for a mon outside the quorum: ${sayObjects(hold.mons)}; ${byForce}`;
-  const places = sayObjects(hold.places);
-  return hold.type === "connected"
-    ? `it is in use on ${places}; drain each node to mount its volumes again, and allow the driver 25 minutes to close idle connections; ${byForce}`
-    : `nodes with volumes are not Ready: ${places}; repair or delete them; ${byForce}`;
+  const causes = sayObjects([...new Set(held.flatMap(({ hold }) => causesOf(hold)))]);
+  const commands = held.map(({ user }) => `"ceph auth rm ${user}"`).join(" or ");
+  const byForce = `if a key has leaked, run ${commands}, after which mounts with it hang`;
+  switch (reason) {
+    case "absentMons":
+      return `mounts may be waiting for a mon outside the quorum: ${causes}; ${byForce}`;
+    case "connected":
+      return `${plural(held.length, "it is", "they are")} in use on ${causes}; drain each node to mount its volumes again, and allow the driver 25 minutes to close idle connections; ${byForce}`;
+    case "silentNodes":
+      return `nodes with volumes are not Ready: ${causes}; repair or delete them; ${byForce}`;
+  }
+}
+
+/** The mons, nodes or addresses for whose sake a user is kept. */
+function causesOf(hold: MountHold): readonly string[] {
+  if (hold.type === "youngQuorum") return [];
+  return hold.type === "absentMons" ? hold.mons : hold.places;
 }

@@ -51,6 +51,16 @@ test("a rotation keeps the user of a mounted volume, names its node, and removes
   expect(await message(world)).toBe("Cluster created successfully");
 });
 
+test("the message gives the reason once for the users of both drivers", async () => {
+  const world = await rotateWith([user, "client.csi-cephfs-node"]);
+
+  const said = (await message(world)) ?? "";
+  expect(said).toContain(
+    `users ${user} and client.csi-cephfs-node, because they are in use on node1;`,
+  );
+  expect(said.match(/drain each node/g)).toHaveLength(1);
+});
+
 test("the command of the message removes a leaked key for good", async () => {
   const world = await rotateWith([user]);
   expect(await message(world)).toContain(`ceph auth rm ${user}"`);

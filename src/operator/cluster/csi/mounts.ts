@@ -33,6 +33,12 @@ export type MountHold =
   /** Mounts may not have reconnected since the last election. */
   | { readonly type: "youngQuorum"; readonly leftMs: number };
 
+/** A user of an earlier generation that the spec no longer keeps, but that a mount may need. */
+export interface HeldUser {
+  readonly user: string;
+  readonly hold: MountHold;
+}
+
 /** Asks every mon of the quorum for its clients. */
 export async function observeMounts(ceph: Ceph, nodes: readonly Node[]): Promise<Mounts> {
   const { quorum_names: mons } = await quorumStatus(ceph);

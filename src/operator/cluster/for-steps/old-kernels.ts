@@ -30,6 +30,12 @@ export function kernelLacks(node: Node | undefined, feature: KernelFeature): boo
   return isBefore(kernelOf(node), firstKernelWith[feature]);
 }
 
+/** Whether the version shows that the kernel has a feature; false if the version is unknown. */
+export function kernelHas(node: Node, feature: KernelFeature): boolean {
+  const isKnown = !Number.isNaN(numbersOf(kernelOf(node) ?? "").major);
+  return isKnown && !kernelLacks(node, feature);
+}
+
 /** Talos 1.14 has aes256k in its Linux 6.18. Its previews may not. */
 function isTalosWithNewKeys(node: Node | undefined): boolean {
   const [, version] = /^Talos \(v(\d+\.\d+.*)\)/.exec(node?.status?.nodeInfo?.osImage ?? "") ?? [];

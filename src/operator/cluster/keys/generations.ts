@@ -3,9 +3,11 @@ import { authGet } from "../../ceph/commands/auth.ts";
 import { allowKeyType } from "../../ceph/commands/ciphers.ts";
 import { daemonLetters } from "../../ceph/daemon-letters.ts";
 import type { ClusterIdentity } from "../../daemons/identity.ts";
+import { explainStrongerType } from "../../daemons/keys/explain.ts";
 import { generationOf, type KeyRecord } from "../../daemons/keys/key-record.ts";
 import { keySupport, type RotationObstacle } from "../../daemons/keys/key-rotation.ts";
 import {
+  keepsStrongerType,
   type Rotatable,
   recordFirstKey,
   rotateUserKey,
@@ -119,12 +121,14 @@ export async function rotatePeerKey(
     inStatus: world.cluster.status?.cephx?.rbdMirrorPeer,
     prepare,
   });
+  const remarks: string[] = [];
+  if (obstacle !== undefined)
+    remarks.push(explainRotation({ type: "held", field: "rbdMirrorPeer", obstacle }));
+  if (keepsStrongerType(settings, generationOf(record), key))
+    remarks.push(explainStrongerType("security.cephx.rbdMirrorPeer", generationOf(record)));
   return {
     outcome: done,
     found: { rbdMirrorPeer: { ...statusOf(record), keyType: cephxKeyType(key) ?? "" } },
-    remarks:
-      obstacle === undefined
-        ? []
-        : [explainRotation({ type: "held", field: "rbdMirrorPeer", obstacle })],
+    remarks,
   };
 }

@@ -311,6 +311,29 @@ test("CSI users get a new generation for a number or a type, and keep as many ea
   });
 });
 
+test("a CephClient and the mirrors' peers get a weaker type only with a higher generation", async () => {
+  const world = await start("20.2.4");
+  const users = ["client.app", "client.rbd-mirror-peer"];
+  await change(world, { security: { cephx: { allowedCiphers: ["aes", "aes256k"] } } });
+  await createClient(world);
+  await authGetOrCreate(world.ceph.admin(), "client.rbd-mirror-peer", { mon: "allow r" });
+  const askForAes = async (keyGeneration: number) => {
+    const cephx = { ...generation(keyGeneration), keyType: "aes" } as const;
+    const spec = { security: { cephx } };
+    await world.kube.mergePatch(CephClient, { namespace, name: "app" }, { spec });
+    await change(world, { security: { cephx: { rbdMirrorPeer: cephx } } });
+  };
+
+  await askForAes(1);
+  expect(users.map((user) => typeOf(world, user))).toEqual(["aes256k", "aes256k"]);
+  const remark = "keyType is aes, but the keys keep the stronger type aes256k";
+  expect(await message(world)).toContain(`rbdMirrorPeer.${remark}`);
+  expect((await world.conditionOf(CephClient, "app", "Ready"))?.message).toContain(remark);
+
+  await askForAes(2);
+  expect(users.map((user) => typeOf(world, user))).toEqual(["aes", "aes"]);
+});
+
 test("aes stays allowed for the first CSI users, although Ceph refuses to create them for some seconds", async () => {
   const world = await start("20.2.4");
   await change(world, rotation);

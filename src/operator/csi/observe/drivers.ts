@@ -14,6 +14,8 @@ import { driverSuffix } from "./volumes.ts";
 export interface DriverSpec {
   /** For CephFS volumes whose ClientProfile has no options of its own. */
   readonly kernelMountOptions?: Readonly<Record<string, string>>;
+  /** A ConfigMap in the Driver's namespace, with the images of its containers. */
+  readonly imageSet?: { readonly name?: string };
   readonly nodePlugin?: { readonly tolerations?: NonNullable<Pod["spec"]>["tolerations"] };
 }
 

@@ -12,6 +12,11 @@ export function explainObstacle(field: string, obstacle: RotationObstacle): stri
   }
 }
 
+/** Why keys of the generation `present` keep their type, although a field of a spec names `aes`. */
+export function explainStrongerType(field: string, present: number): string {
+  return `${field}.keyType is aes, but the keys keep the stronger type aes256k; set keyType to aes256k, or, if a client needs aes, raise keyGeneration to ${present + 1}`;
+}
+
 /** Two processes of one name, of which the operator cannot lock out the former one. */
 export interface LastingFight {
   readonly daemon: string;

@@ -63,16 +63,23 @@ export async function removeKeyRecord(ceph: Ceph, entity: string): Promise<void>
 
 /**
  * The generation of the key that has to replace this one: for a higher generation in the spec, or
- * for another type. Undefined if it stays.
+ * for a stronger type. Undefined if it stays. A weaker type alone replaces no key, because a
+ * rollback or the defaults of another chart can bring it into the spec.
  */
 export function nextGeneration(
   { isRotated, generation, type }: KeySettings,
   present: number,
   key: string,
 ): number | undefined {
-  const isDue =
-    isRotated && (generation > present || (type !== undefined && type !== cephxKeyType(key)));
+  const isStronger = type === "aes256k" && cephxKeyType(key) !== "aes256k";
+  const isDue = isRotated && (generation > present || isStronger);
   return isDue ? Math.max(generation, present + 1) : undefined;
+}
+
+/** Whether a key keeps a stronger type than the spec names, until its generation is raised. */
+export function keepsStrongerType(settings: KeySettings, present: number, key: string): boolean {
+  const isWeaker = settings.type === "aes" && cephxKeyType(key) === "aes256k";
+  return settings.isRotated && isWeaker && settings.generation <= present;
 }
 
 /** A user's key after `rotateUserKey`. `obstacle` is why it was not rotated although it is due. */

@@ -40,7 +40,7 @@ export function explainClient(fact: ClientFact): string {
     case "keyTypeRefused":
       return `spec.security.cephx.keyType is ${fact.asked ?? "unset"}: ${sayRefusal(fact.refusal)}`;
     case "otherKeyType":
-      return `the key of client.${fact.user} keeps its type ${fact.is}, because its clients use it; to replace it, set security.cephx.keyRotationPolicy to KeyGeneration`;
+      return `the key of client.${fact.user} keeps its type ${fact.is}, because its clients use it; to replace it, set security.cephx.keyRotationPolicy to KeyGeneration, and raise keyGeneration`;
     case "secretTaken":
       return `Secret ${fact.secret} exists and does not belong to this CephClient; set spec.secretName to another name`;
     case "formerSecret":

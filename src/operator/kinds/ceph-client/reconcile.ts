@@ -9,10 +9,11 @@ import { authCaps, authGet, authGetOrCreate } from "../../ceph/commands/auth.ts"
 import { daemonVersions } from "../../ceph/commands/cluster.ts";
 import { monDump } from "../../ceph/commands/mon.ts";
 import { laterImages } from "../../daemons/image/later-images.ts";
-import { explainObstacle } from "../../daemons/keys/explain.ts";
+import { explainObstacle, explainStrongerType } from "../../daemons/keys/explain.ts";
 import { generationOf } from "../../daemons/keys/key-record.ts";
 import { keySupport } from "../../daemons/keys/key-rotation.ts";
 import {
+  keepsStrongerType,
   type Rotatable,
   recordFirstKey,
   rotateUserKey,
@@ -162,11 +163,11 @@ async function ensureUser(
     inStatus: object.status?.cephx,
     prepare: () => rotatable(world, act),
   });
-  return {
-    outcome: done,
-    found: user,
-    remarks: user.obstacle === undefined ? [] : [user.obstacle],
-  };
+  const remarks = user.obstacle === undefined ? [] : [user.obstacle];
+  const present = generationOf(user.record);
+  if (keepsStrongerType(settings, present, user.key))
+    remarks.push(explainStrongerType("security.cephx", present));
+  return { outcome: done, found: user, remarks };
 }
 
 /** How Ceph can rotate the key now, or the remark that says why it cannot. */

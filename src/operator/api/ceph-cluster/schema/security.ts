@@ -21,7 +21,7 @@ const keyFields = {
   ).meta(acts("reset")),
   keyType: oneOf(
     keyTypes,
-    "Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it.",
+    "Type of new keys. `aes256k` requires Ceph 19.2.6 or 20.2.4, and clients that support it. Existing keys return to `aes` only with a higher `keyGeneration`.",
   ).meta(acts("reset")),
 } as const;
 

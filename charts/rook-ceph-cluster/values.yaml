@@ -81,9 +81,10 @@ cephClusterSpec:
   upgradeOSDRequiresHealthyPGs: false
   security:
     cephx:
-      csi:
-        # Linux before 7.0 supports only aes.
-        keyType: aes
+      # Without `keyType`, the first keys of the CSI drivers get the strongest type that all nodes and drivers support, and keep it.
+      # Set `keyType: aes` if nodes with Linux before 7.0 will join later. See docs/operate/keys.md.
+      # The empty map matters: without it, an upgrade by Helm 3 would also remove what `kubectl patch` has put below `security`.
+      csi: {}
   mon:
     count: 3
     allowMultiplePerNode: false

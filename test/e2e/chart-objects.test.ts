@@ -34,10 +34,21 @@ const podOf = (object: unknown) => (object as Deployment).spec?.template.spec;
 const unprotected = "--set=keepStorage=false,deletionProtection=false";
 
 describe("the objects of the chart rook-ceph-cluster", () => {
-  test("are those of Rook's chart with the same defaults", async () => {
-    expect(byName(await renderChart("rook-ceph-cluster", unprotected))).toEqual(
+  test("are those of Rook's chart with the same defaults, apart from the type of keys", async () => {
+    const keyType = "--set=cephClusterSpec.security.cephx.csi.keyType=aes";
+
+    expect(byName(await renderChart("rook-ceph-cluster", unprotected, keyType))).toEqual(
       byName(objectsOf("test/charts/expected/defaults.yaml")),
     );
+  });
+
+  // Helm 3 removes a map that has left the manifest, with all that others have put into it.
+  test("name no type of keys, but keep the map in which earlier versions had one", async () => {
+    const objects = byName(await renderChart("rook-ceph-cluster"));
+
+    expect(objects["CephCluster rook-ceph"]).toHaveProperty("spec.security", {
+      cephx: { csi: {} },
+    });
   });
 
   describe("with every value, in a namespace of its own", () => {

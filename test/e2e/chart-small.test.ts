@@ -74,10 +74,9 @@ const mebibytesOf = (containers: Container[]) =>
 
 describe("the profile for small nodes", () => {
   test("gives the same cluster as values and as a manifest", async () => {
-    // the chart's defaults spell out what the operator does anyway: probes, keys of the type aes
-    // for the drivers, and no module rook
+    // the chart's defaults spell out what the operator does anyway: probes, and no module rook
     const spelledOut =
-      "cephClusterSpec.healthCheck.livenessProbe=null,cephClusterSpec.security=null,cephClusterSpec.mgr.modules=null";
+      "cephClusterSpec.healthCheck.livenessProbe=null,cephClusterSpec.mgr.modules=null";
     const withoutSpelledOut = await renderValues("rook-ceph-cluster", values, {
       args: ["--set", spelledOut],
     });

@@ -13,6 +13,7 @@ import { CephObjectStore } from "../../../operator/api/ceph-object-store/ceph-ob
 import { advertisedEndpointOf, urlOf } from "../../../operator/api/ceph-object-store/endpoints.ts";
 import { unlessKubeError } from "../../../operator/api/if-installed.ts";
 import { ObjectBucketClaim } from "../../../operator/api/object-bucket-claim/object-bucket-claim.ts";
+import { forceDeletion } from "../../../operator/api/shared/force-deletion.ts";
 import type { GatewayAccess } from "../../../operator/ceph/ceph.ts";
 import { isCephError } from "../../../operator/ceph/ceph-error.ts";
 import { exchange } from "../../../operator/ceph/gateway/exchange.ts";
@@ -101,7 +102,8 @@ export async function tryBucket(trip: Trip): Promise<Mark[]> {
     const detail = `There is no CephObjectStore "${storeName}".`;
     return [markStep(trip, "claim", failure(trip, "cannot be created", detail))];
   }
-  const metadata = metadataIn(run, suffix);
+  // without force, the bucket with the sample would outlive its claim by an hour
+  const metadata = { ...metadataIn(run, suffix), annotations: { [forceDeletion]: "true" } };
   const { apiVersion, kind } = ObjectBucketClaim;
   const spec = { storageClassName: storageClass.metadata.name, generateBucketName: metadata.name };
   const created = await unlessRefused(

@@ -12724,6 +12724,10 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Message
+          type: string
+          jsonPath: .status.message
+          priority: 1
       schema:
         openAPIV3Schema:
           type: object
@@ -12797,5 +12801,11 @@ spec:
               properties:
                 phase:
                   type: string
-                  description: Bound or Released.
+                  description: Bound, or Released if the bucket of a deleted claim waits for its purge.
+                reason:
+                  type: string
+                  description: PurgingBucket while RGW deletes the objects of a Released bucket, else Deleting.
+                message:
+                  type: string
+                  description: What a Released bucket waits for.
               x-kubernetes-preserve-unknown-fields: true

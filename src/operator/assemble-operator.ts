@@ -28,7 +28,13 @@ import { relayConfig } from "./csi/configure/config-relay.ts";
 import { createCsiProbe } from "./csi/configure/csi-probe.ts";
 import { names } from "./daemons/names.ts";
 import type { HostAccess } from "./daemons/pod/host-access.ts";
-import { daemonTypes, dependentKinds, operatorKinds, wantedDaemons } from "./kinds/index.ts";
+import {
+  addReleasedBucketController,
+  daemonTypes,
+  dependentKinds,
+  operatorKinds,
+  wantedDaemons,
+} from "./kinds/index.ts";
 import { createClusterClock } from "./reconciler/clock/cluster-clock.ts";
 import { createReconciler } from "./reconciler/create-reconciler.ts";
 import { heldKinds, withOnDemand } from "./reconciler/deletion/held-kinds.ts";
@@ -201,6 +207,7 @@ export function assembleOperator(parts: OperatorParts): Operator {
     ...operatorKinds.map((definition) =>
       addController(manager, definition, dependencies, { looksAgain, watchNamespace }),
     ),
+    addReleasedBucketController(manager, dependencies, watchNamespace),
   );
   manager.add(csi);
   if (looksAgain)

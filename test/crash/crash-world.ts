@@ -181,6 +181,8 @@ export function createCrashWorld(options: CrashWorldOptions): CrashWorld {
     simClock,
     kube,
     serviceDueAt: () => sim.ceph.dueAt(),
+    // the next timer may be the end of a deleted claim's hour, and a quiet watch recovers long before
+    troubleStepMs: 60_000,
     wipeStatus: () => {
       for (const { kind } of operatorKinds)
         for (const object of user.list(kind, clusterKey.namespace))

@@ -148,10 +148,15 @@ test("an empty pool may go only if its object is deleted", async () => {
   expect(await lostBy(deleted, [deletePool("it")])).toEqual([]);
 });
 
-test("a bucket may go with a claim whose StorageClass deletes it", async () => {
-  const scene = sceneWithData();
-  remove(scene, ObjectBucketClaim, { isForced: false });
-  expect(await lostBy(scene, [deletePool("it.rgw.meta")])).toEqual(["pool it.rgw.meta"]);
+test("a bucket with objects may go together with its claim only by force", async () => {
+  const lostWith = (isForced: boolean) => {
+    const scene = sceneWithData();
+    remove(scene, ObjectBucketClaim, { isForced });
+    return lostBy(scene, [deletePool("it.rgw.meta")]);
+  };
+
+  expect(await lostWith(false)).toContainEqual(expect.stringMatching(/^bucket it-/));
+  expect(await lostWith(true)).toEqual(["pool it.rgw.meta"]);
 });
 
 test("locked versions may not go with a claim, even by force", async () => {

@@ -8,6 +8,7 @@ import {
   CephBlockPoolRadosNamespace,
   placeOf,
 } from "../../src/operator/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import { CephCluster } from "../../src/operator/api/ceph-cluster/ceph-cluster.ts";
 import {
   CephFilesystem,
   dataPoolsOf,
@@ -182,12 +183,25 @@ function filesystemEntries(
 /**
  * A deleted claim gives up its bucket unless its ObjectBucket or its StorageClass says Retain, or a
  * deleted class did. A claim that was never bound gives up only an empty bucket of no other claim.
+ * A bucket with objects gets an hour first, unless a user ends that wait.
  */
 function isGivenUpByClaim(
-  { store, wishes }: Books,
+  { state, store, wishes }: Books,
   { bucket, owner, objects }: Pick<SimBucket, "bucket" | "owner" | "objects">,
 ): boolean {
+  const isConfirmed = store
+    .list(CephCluster, state.namespace)
+    .some(({ spec }) => spec.cleanupPolicy?.confirmation === "yes-really-destroy-data");
+  const hasHadItsHour = (record: ObjectBucket) =>
+    record.metadata.labels?.["ceph.rook.io/released-from"] !== undefined &&
+    record.spec.reclaimPolicy === "Delete" &&
+    (isConfirmed || isForced(record) || wishes.ageMsOf(record) >= 3_600_000);
+  const records = store
+    .list(ObjectBucket)
+    .filter(({ spec }) => spec.endpoint?.bucketName === bucket);
+  if (records.length === 1 && records.every(hasHadItsHour)) return true;
   const givesUp = ({ spec, status }: ObjectBucket, claim: ObjectBucketClaim) => {
+    if (objects > 0 && !isForced(claim) && !isConfirmed) return false;
     const storageClass = store.get(StorageClass, { name: spec.storageClassName ?? "" });
     if (spec.reclaimPolicy !== "Delete" || storageClass?.reclaimPolicy === "Retain") return false;
     if (wishes.hadRetainingClass(claim)) return false;
@@ -195,10 +209,9 @@ function isGivenUpByClaim(
     return status?.phase === "Bound" || (objects === 0 && !isOfOtherClaim);
   };
   const claims = wishes.deleted(ObjectBucketClaim);
-  return store
-    .list(ObjectBucket)
-    .filter(({ spec }) => spec.endpoint?.bucketName === bucket)
-    .some((record) => claims.some((claim) => isBoundTo(record, claim) && givesUp(record, claim)));
+  return records.some((record) =>
+    claims.some((claim) => isBoundTo(record, claim) && givesUp(record, claim)),
+  );
 }
 
 /** A bucket is reachable while its owner and a zone of its realm exist. */

@@ -8,6 +8,7 @@ import {
 import type { Kind, KubeObject } from "../../src/library/kube/object.ts";
 import { CephFilesystem, names } from "../../src/operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { ObjectBucket } from "../../src/operator/api/object-bucket-claim/object-bucket-claim.ts";
+import { releasedLabel } from "../../src/operator/api/object-bucket-claim/released-bucket.ts";
 import { parseKeyring } from "../../src/operator/ceph/keyring.ts";
 import { closedBudgets } from "../../src/operator/cluster/for-steps/close-budget.ts";
 import { apps } from "../../src/operator/cluster/for-steps/names.ts";
@@ -140,4 +141,11 @@ export const losses: readonly Loss[] = [
   },
   { name: "absentMons", key: "rook-ceph-mon-endpoints/outOfQuorum", find: absentMons },
   { name: "boundBucket", key: "status.phase", find: boundBuckets },
+  {
+    name: "releasedBucket",
+    key: releasedLabel,
+    find: deletions(ObjectBucket, ({ metadata }) => releasedLabel in (metadata.labels ?? {})),
+    // the bucket is kept, or its user after a purge
+    cost: /^phases: $|^objects, users and buckets: 0,1,[01]$/,
+  },
 ];

@@ -26,6 +26,8 @@ export interface Wishes {
   ): T[];
   /** Whether the claim had a StorageClass with Retain, which the operator had time to see. */
   hadRetainingClass(claim: ObjectBucketClaim): boolean;
+  /** Milliseconds since the object was created. */
+  ageMsOf(object: KubeObject): number;
 }
 
 /** Follows the deletions in a simulated cluster. */
@@ -56,6 +58,7 @@ export function watchWishes(sim: SimCluster, clock: Clock): Wishes {
   });
   return {
     deleted,
+    ageMsOf: ({ metadata }) => clock.now() - Date.parse(metadata.creationTimestamp ?? ""),
     hadRetainingClass: ({ metadata }) => retained.has(metadata.uid),
     lastDeleted: (kind, namespace, isFor) =>
       store.list(kind, namespace).filter(stays).some(isFor)

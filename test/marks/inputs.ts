@@ -28,7 +28,7 @@ export const inputs: readonly Mark[] = [
     keys: ["rook.io/force-deletion"],
     on: "a pool, file system, store or another object with data",
     is: "input",
-    says: "if it is `true`, deleting the object **destroys its contents**",
+    says: "if it is `true`, deleting the object **destroys its contents**. On a `Released` ObjectBucket, it **purges the bucket immediately**",
   },
   {
     place: "annotation",

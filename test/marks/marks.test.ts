@@ -141,6 +141,7 @@ describe("a lost record of progress", () => {
     closedBudget: "change-mon-resources",
     absentMons: "mon-failover-node-lost",
     boundBucket: "create-bucket-claim",
+    releasedBucket: "delete-bucket-claim-with-objects",
   };
 
   test("is a fault for each one that a pass writes", () => {

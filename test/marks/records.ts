@@ -176,6 +176,23 @@ export const records: readonly RecordMark[] = [
       "**The operator might assume that the object has created the user or account, and delete it with the object.**",
   },
   {
+    place: "label",
+    keys: ["ceph.rook.io/released-from"],
+    on: "the ObjectBucket `released-UID`, which has no finalizer",
+    is: "unfinished",
+    says: "that the bucket claim with this UID was deleted with the policy `Delete`, and that its bucket is to be purged an hour after the creation of this ObjectBucket",
+    ifLost:
+      "The bucket and its user are kept, as with the policy `Retain`. If the purge has already begun, only the user remains, without keys.",
+  },
+  {
+    place: "tag in RGW",
+    keys: ["ceph.rook.io/released-by"],
+    on: "the placement tags of the owner of such a bucket. A generated user has it as a second `ceph.rook.io/owner`",
+    is: "ownership",
+    says: "that no claim has taken the bucket since, and that nobody has retained it. A restore of etcd cannot bring this tag back",
+    ifLost: "The bucket is kept, as with the policy `Retain`.",
+  },
+  {
     place: "other",
     keys: ["managed-by"],
     on: "a topic in RGW",

@@ -2,7 +2,13 @@ import type { Kind, KubeObject } from "../../src/library/kube/index.ts";
 import { typedStore } from "../../src/library/simkube/controllers/sim-kinds.ts";
 import { CephObjectStore } from "../../src/operator/api/ceph-object-store/ceph-object-store.ts";
 import { claimFields } from "../../src/operator/api/object-bucket-claim/claim-config.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../src/operator/api/object-bucket-claim/object-bucket-claim.ts";
+import { listReleasedBuckets } from "../../src/operator/api/object-bucket-claim/released-bucket.ts";
 import { StorageClass } from "../../src/operator/api/object-bucket-claim/storage-class.ts";
+import { forceDeletion } from "../../src/operator/api/shared/force-deletion.ts";
 import type { Ceph } from "../../src/operator/ceph/ceph.ts";
 import type { RgwUser } from "../../src/operator/ceph/gateway/users.ts";
 import { operatorKinds } from "../../src/operator/kinds/index.ts";
@@ -12,6 +18,7 @@ import { makeNamespace } from "../../src/simceph/sim-cluster.ts";
 import { newUser } from "../../src/simceph/state/sim-realm-data.ts";
 import { rgwOf } from "../../src/simceph/state/sim-rgw.ts";
 import { oneNodeSpec } from "../kinds/kind-fixtures.ts";
+import { reconcileReleased } from "./reconcile-released.ts";
 import {
   addPlacement,
   bucketClass,
@@ -44,7 +51,7 @@ async function withStore(): Promise<TestWorldState> {
 /**
  * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept`
  * and `shared`, which names the bucket `photos`. A path is `name` or `namespace/name`. Each action
- * runs passes over its object alone, and returns `reason: message` of its Ready. `reroute` gets the
+ * runs passes over its object alone (for a claim, also over the released buckets), and returns `reason: message` of its Ready. `reroute` gets the
  * simulated Ceph, and returns the one that these passes use.
  */
 export async function createStoreScene(
@@ -58,15 +65,15 @@ export async function createStoreScene(
     ...simulated,
     connect: (identity) => reroute(simulated.connect(identity)),
   };
+  const dependencies = () => ({ ...world.dependencies, connector, claimFields: allowed });
+  const passReleased = () => reconcileReleased(dependencies());
   const pass = async (kind: Kind, path: string): Promise<string> => {
     for (const definition of operatorKinds.filter((each) => each.kind === kind)) {
-      const reconciler = createReconciler(definition, {
-        ...world.dependencies,
-        connector,
-        claimFields: allowed,
-      });
-      for (let round = 0; round < 2; round += 1)
+      const reconciler = createReconciler(definition, dependencies());
+      for (let round = 0; round < 2; round += 1) {
         await reconciler.reconcile(keyOf(path), new AbortController().signal);
+        if (kind === ObjectBucketClaim) await passReleased();
+      }
     }
     await world.clock.advance(1000);
     const object = (await kube.get(kind, keyOf(path))) as ManagedObject | undefined;
@@ -78,6 +85,15 @@ export async function createStoreScene(
     kube,
     data: dataOf(sim),
     pass,
+    /** One pass over each bucket that a deleted claim has left. */
+    passReleased,
+    /** Ends the hour of these buckets, as the manual's command does. */
+    purgeReleased: async () => {
+      const metadata = { annotations: { [forceDeletion]: "true" } };
+      for (const { record } of await listReleasedBuckets(kube))
+        await kube.mergePatch(ObjectBucket, { name: record.metadata.name }, { metadata });
+      await passReleased();
+    },
     create: async <T extends KubeObject & { spec: object }>(
       kind: Kind<T>,
       path: string,

@@ -37,6 +37,7 @@ import {
   type SimClusterState,
 } from "../../src/simceph/sim-cluster.ts";
 import { operatorCrds } from "./operator-crds.ts";
+import { reconcileReleased } from "./reconcile-released.ts";
 import { watchStepFailures } from "./step-failures.ts";
 
 export interface TestWorldOptions {
@@ -234,6 +235,7 @@ export async function createTestWorld({
             { namespace: metadata.namespace ?? "", name: metadata.name ?? "" },
             signal,
           );
+      await reconcileReleased(dependencies);
     },
     async settle({ failingSteps } = { failingSteps: [] }) {
       for (let round = 0; round < 60; round += 1) {

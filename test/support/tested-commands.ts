@@ -150,6 +150,8 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Use the bucket from a Pod": "test/e2e/long/task-pages.test.ts",
     "Change a bucket claim": "test/e2e/long/task-pages.test.ts",
     "Delete a bucket claim": "test/e2e/long/task-pages.test.ts",
+    "Within the hour after a deletion": "test/e2e/long/task-pages.test.ts",
+    "Purge a bucket immediately": "test/e2e/long/released-bucket.test.ts",
   },
   "docs/s3/clients.md": {
     "Before you begin": "test/e2e/long/s3-clients-alone.test.ts",

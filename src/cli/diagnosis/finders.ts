@@ -51,6 +51,7 @@ import { networkProblems } from "./problems/network.ts";
 import { type ObjectState, objectStates } from "./problems/object-states.ts";
 import { objectProblems } from "./problems/objects.ts";
 import { takenMdsProblems } from "./problems/preserved-filesystems.ts";
+import { releasedBucketProblems } from "./problems/released-buckets.ts";
 import { sharedNodeProblems } from "./problems/shared-nodes.ts";
 import { refusalProblems, workloadProblems } from "./problems/workloads.ts";
 import { logProblems } from "./rook/errors.ts";
@@ -293,6 +294,10 @@ export const finders: readonly Finder[] = [
   {
     name: "worn disks",
     find: ({ seen }) => wornDiskProblems(seen),
+  },
+  {
+    name: "buckets of deleted claims",
+    find: ({ seen }) => releasedBucketProblems(seen),
   },
   {
     name: "certificates",

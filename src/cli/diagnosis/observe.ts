@@ -9,6 +9,7 @@ import {
 } from "../../library/kube/index.ts";
 import { CephCluster, isExternal } from "../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../operator/api/if-installed.ts";
+import type { ReleasedBucket } from "../../operator/api/object-bucket-claim/released-bucket.ts";
 import { type ClosedBudget, type Fence, readFences } from "../../operator/cluster/for-commands.ts";
 import { presenceOf } from "../../operator/daemons/daemon-state.ts";
 import { names } from "../../operator/daemons/names.ts";
@@ -41,6 +42,7 @@ import { type BlockedDrain, observeClosedBudgets, observeDrains } from "./observ
 import { type FoundDisks, observeFoundDisks } from "./observe/found-disks.ts";
 import { type MissingOsds, observeMissingOsds } from "./observe/missing-osds.ts";
 import { type Network, observeNetwork } from "./observe/network.ts";
+import { observeReleasedBuckets } from "./observe/released-buckets.ts";
 import { observeRestarts } from "./observe/restarts.ts";
 import { type DiskSamples, sampleDisks } from "./observe/slow-disks.ts";
 import { observeSmart, type SmartFacts } from "./observe/smart.ts";
@@ -80,6 +82,7 @@ export interface Observed extends Seen {
   readonly causes: Causes;
   readonly certificates: Certificates;
   readonly deletions: Deletions;
+  readonly releasedBuckets: readonly ReleasedBucket[];
   readonly applications: Applications;
   readonly missingOsds: MissingOsds | undefined;
   readonly foundDisks: FoundDisks;
@@ -126,6 +129,7 @@ export async function observe(sources: Sources): Promise<Observed> {
   const operatorNamespace = await findOperatorNamespace(look, mons);
   const askingOverride = read(look, kube.get(ConfigMap, { namespace, name: names.override }));
   const askingNodes = read(look, kube.list(Node));
+  const askingReleased = observeReleasedBuckets(look);
   const askingDaemons = observeDaemons(look);
   const [ceph, lists, daemons, nodes = [], operator, recovery, shutdown, csi] = await Promise.all([
     cluster !== undefined && isExternal(cluster)
@@ -224,6 +228,7 @@ export async function observe(sources: Sources): Promise<Observed> {
     closedBudgets: isOperatorDown ? await observeClosedBudgets(look) : [],
     update,
     deletions: await observeDeletions(look, cluster, daemons.deployments),
+    releasedBuckets: await askingReleased,
     // This may take seconds, so it comes after all facts that are compared with `now`.
     diskSamples: await sampleDisks(look, ceph, mons),
     smart: await observeSmart(look, ceph, mons),

@@ -111,6 +111,17 @@ export const catalog = {
       meaning: "An object is Ready, and its status has a remark. This is a note.",
       remedy: "You do not need to do anything.",
     },
+    BucketAwaitsPurge: {
+      meaning:
+        "A bucket claim was deleted with the policy `Delete`. The operator deletes its bucket with all objects an hour later.",
+      remedy:
+        "To use the bucket again, [create a claim for it](../s3/buckets.md#within-the-hour-after-a-deletion) within that hour. To free its space now, [purge it](../s3/buckets.md#purge-a-bucket-immediately).",
+    },
+    BucketNotPurged: {
+      meaning:
+        "The bucket of a deleted claim still exists, although its hour has ended. The operator cannot reach the store, or it is Rook's or a version of Jackdaw before 0.7.0.",
+      remedy: "Follow the message. If you want to keep the bucket, delete its ObjectBucket.",
+    },
     CertificateExpired: {
       meaning:
         "The certificate of a store's RGWs has expired, so S3 clients reject their HTTPS connections. This is an outage, unless the certificate's Secret has the key `insecureSkipVerify`.",

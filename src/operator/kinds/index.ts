@@ -69,6 +69,7 @@ export const daemonTypes: readonly DaemonType[] = inUpdateOrder(
 );
 
 export { wantedDaemons } from "../cluster/wanted-daemons.ts";
+export { addReleasedBucketController } from "./object-bucket-claim/released/controller.ts";
 
 /** The schemas of all kinds, in order. */
 export function loadCrds(): Promise<CrdDefinition[]> {

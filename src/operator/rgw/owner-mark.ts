@@ -22,6 +22,20 @@ export function namespaceMark({ kind, metadata }: KubeObject): string {
 }
 
 /**
+ * The tag of a user whose bucket waits for its purge, because the claim with this UID was deleted.
+ * A generated user has it behind its `namespaceMark`, and with the prefix of an owner's mark. So
+ * each release of the operator removes it when it gives the user to another claim.
+ */
+export function releaseMark(
+  claimUid: string,
+  { isGenerated }: { readonly isGenerated: boolean },
+): string {
+  return isGenerated
+    ? `${ownerPrefix}released-by/${claimUid}`
+    : `ceph.rook.io/released-by:${claimUid}`;
+}
+
+/**
  * The tag of a user without an owner, which says that this object has found it. It keeps the object
  * from ever counting as its creator.
  */

@@ -15,6 +15,7 @@ import { CephError } from "../ceph/ceph-error.ts";
 import { quotaOf } from "../ceph/gateway/admin-ops.ts";
 
 const photos = { storageClassName: "deleted", bucketName: "photos" };
+const annotations = { "rook.io/force-deletion": "true" };
 const purging = /^PurgingBucket: RGW is deleting bucket photos, which has \d+ objects left$/;
 
 /**
@@ -37,10 +38,12 @@ function makeLarge({ ceph, sim }: TestWorld, step = 1000) {
   return rgw;
 }
 
+/** The claim is forced, so that its own pass sends the purge, without an hour before it. */
 async function withClaim(reroute?: (ceph: Ceph) => Ceph, bucketOwner?: string) {
   const scene = await createStoreScene(undefined, reroute);
   if (bucketOwner !== undefined) scene.addUser(bucketOwner);
-  await scene.create(Claim, "apps/one", { ...photos, additionalConfig: { bucketOwner } });
+  const spec = { ...photos, additionalConfig: { bucketOwner } };
+  await scene.create(Claim, "apps/one", spec, { annotations });
   const uid = scene.holder("apps/one")?.user_id ?? "";
   return {
     ...scene,
@@ -119,7 +122,6 @@ describe("the purge of a large bucket", () => {
 
   test("is progress for a forced account, too", async () => {
     const { world, create, remove, data } = await createStoreScene();
-    const annotations = { "rook.io/force-deletion": "true" };
     await create(Account, "team", { store: "my-store" }, { annotations });
     const [owner = ""] = data.accounts.keys();
     data.buckets.set("photos", { bucket: "photos", owner, bucket_quota: quotaOf(), objects: 1 });
@@ -129,15 +131,17 @@ describe("the purge of a large bucket", () => {
     expect(rgw.purges).toBe(1);
   });
 
-  test("is still progress for jackdaw status after an hour", async () => {
+  test("is a note for jackdaw status within the hour, and then progress", async () => {
     const { world, kube, after } = await statusScene();
     const spec = { storageClassName: "buckets", bucketName: "photos" };
     await kube.create(Claim, objectOf(Claim, "shop/one", spec));
     await after(40);
     makeLarge(world);
     await kube.delete(Claim, keyOf("shop/one"));
-    await after(10);
-    await world.clock.advance(3_600_000);
+    expect((await after(10)).problems).toContainEqual(
+      expect.objectContaining({ code: "BucketAwaitsPurge", severity: "note" }),
+    );
+    await world.clock.advance(4_000_000);
 
     const { problems } = await after(10);
 
@@ -178,9 +182,10 @@ describe("the claim's own user", () => {
   });
 
   test("can write again while another claim holds up the deletion", async () => {
-    const { world, create, remove, pass, mayWrite } = await withClaim();
+    const { world, kube, create, remove, pass, mayWrite } = await withClaim();
     makeLarge(world, 0);
     await remove(Claim, "apps/one");
+    await kube.mergePatch(Claim, keyOf("apps/one"), { metadata: { annotations: null } });
     await create(Claim, "apps/guest", { storageClassName: "shared" });
 
     expect(await pass(Claim, "apps/one")).toMatch(/^ObjectHasDependents/);

@@ -30,7 +30,7 @@ export const purgeReasons = {
 
 /** A pass that has reached a store. */
 export interface StorePass extends ReachedStore {
-  readonly world: ChildWorld;
+  readonly world: Pick<ChildWorld, "now" | "ceph">;
   readonly act: Act;
 }
 

@@ -130,7 +130,7 @@ function withSettings(call: GatewayCall, user: RgwUser): RgwUser {
     throw refusal(call, 409, "UserAlreadyExists");
   const maxBuckets = Math.max(-1, Number(parameter(call, "max-buckets") ?? user.max_buckets));
   const tags = parameter(call, "placement-tags");
-  const tagged = tags ? { ...user, placement_tags: tags.split(",") } : user;
+  const tagged = tags ? { ...user, placement_tags: tags.split(",").filter(Boolean) } : user;
   return {
     ...tagged,
     display_name: name,

@@ -8,6 +8,7 @@ const noWishes: Wishes = {
   deleted: () => [],
   lastDeleted: () => [],
   hadRetainingClass: () => false,
+  ageMsOf: () => 0,
 };
 
 /** The entries of the ledger, and the pools' ids, since a new pool can have the same name. */

@@ -273,7 +273,13 @@ describe("users, accounts and claims of an object store", () => {
     ]);
   });
 
-  test("nothing of them is left", async () => {
+  test("nothing of them is left once the buckets of the claims are purged", async () => {
+    const released = ["objectbuckets", "-l", "ceph.rook.io/released-from"];
+    await kubectl(["annotate", ...released, "rook.io/force-deletion=true"]);
+    await eventually("they are purged", async () =>
+      expect(await kubectl(["get", ...released, "-o", "name"])).toBe(""),
+    );
+
     expect(await listed("bucket")).toEqual([]);
     expect((await listed("user")).filter((uid) => uid !== "dashboard-admin")).toEqual([
       "rgw-admin-ops-user",

@@ -239,7 +239,9 @@ describe("a realm with zones in two CephClusters", () => {
         await inWest("notification", "list", "--bucket=pictures"),
       ].join(),
     ).not.toContain("arn:aws");
-    await kubectl(["delete", "-n", "default", "objectbucketclaim", "pictures", "--timeout=50s"]);
+    const claim = ["-n", "default", "objectbucketclaim", "pictures"];
+    await kubectl(["annotate", ...claim, "rook.io/force-deletion=true"]);
+    await kubectl(["delete", ...claim, "--timeout=50s"]);
   }, 400_000);
 
   test("keeps the master zone until the other has left, and then leaves nothing", async () => {

@@ -27,6 +27,7 @@ import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 import { run } from "../support/run.ts";
 
 const bucketObjectLock = lockFor({ Mode: "COMPLIANCE", Days: 30 });
+const forced = { annotations: { "rook.io/force-deletion": "true" } };
 const bypass = { "x-amz-bypass-governance-retention": true };
 
 let alone: RgwAlone;
@@ -115,12 +116,12 @@ describe.each([
     expect(await withRclone("apps/plain", "plain", `${overwrite}; ${readOld}`)).toBe("first");
 
     expect(await scene.remove(Claim, "apps/plain")).toBe("gone");
+    await scene.purgeReleased();
     expect(await getBucket(alone.ceph, alone.gateway, "plain")).toBeUndefined();
   });
 
   test("loses no locked version to a client, or to the forced deletion of its claim", async () => {
     const { create, remove, pass, kube } = scene;
-    const forced = { annotations: { "rook.io/force-deletion": "true" } };
     const spec = claimOf("locked", { bucketObjectLock });
     expect(await create(Claim, "apps/locked", spec, forced)).toBe(ready);
     await withRclone("apps/locked", "locked", overwrite);
@@ -187,8 +188,11 @@ describe.each([
         ? Promise.reject(new CephError("timedOut", request.prefix, "the request was lost"))
         : alone.ceph.command(request, options);
     const ceph = withOldAdminApi({ ...alone.ceph, command });
-    const { kube, create, remove, pass, clientOf } = await createScene({ ...alone, ceph });
-    await create(Claim, "apps/busy", claimOf("busy"));
+    const { kube, create, remove, pass, clientOf, purgeReleased } = await createScene({
+      ...alone,
+      ceph,
+    });
+    await create(Claim, "apps/busy", claimOf("busy"), forced);
     const client = await clientOf("apps/busy");
     expect(await client("PUT", "/busy/first", "text")).toBe("");
 
@@ -207,6 +211,7 @@ describe.each([
 
     isPurgeLost = false;
     expect(await remove(Claim, "apps/next")).toBe("gone");
+    await purgeReleased();
     expect(await getBucket(alone.ceph, alone.gateway, "busy")).toBeUndefined();
   });
 
@@ -222,7 +227,7 @@ describe.each([
       ceph: { ...alone.ceph, command },
     });
     world.dependencies.clock.sleep = (ms) => systemClock.sleep(ms);
-    await create(Claim, "apps/large", claimOf("large"));
+    await create(Claim, "apps/large", claimOf("large"), forced);
     const uploads = "--request PUT --data x --parallel --parallel-max 8";
     expect(await curl(await keysOf("apps/large"), uploads, "/large/[1-8000]")).toBe(0);
 

@@ -206,6 +206,10 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
 
       const [, remove = ""] = commandsOf("docs/s3/buckets.md", "Delete a bucket claim");
       expect(await reader.do(remove)).toContain('"photos" deleted');
+      await follow("docs/s3/buckets.md", [
+        "Within the hour after a deletion",
+        "Purge a bucket immediately",
+      ]);
       await follow("docs/s3/store.md", ["Delete a store"]);
     },
     timeout,

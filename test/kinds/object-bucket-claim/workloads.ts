@@ -3,9 +3,11 @@ import {
   ObjectBucketClaim,
 } from "../../../src/operator/api/object-bucket-claim/object-bucket-claim.ts";
 import { StorageClass } from "../../../src/operator/api/object-bucket-claim/storage-class.ts";
+import { forceDeletion } from "../../../src/operator/api/shared/force-deletion.ts";
 import { type CrashWorld, clusterOf } from "../../crash/crash-world.ts";
 import { changeSpec, createStore, hasReady, removeAt } from "../../crash/in-store.ts";
 import { readyOf } from "../../crash/kind-promises.ts";
+import { withMetadata } from "../../crash/user-acts.ts";
 import type { Workload } from "../../crash/workload.ts";
 import { lockFor } from "../../support/object-lock.ts";
 import { bucketClass, dataOf, objectOf } from "../../support/store-objects.ts";
@@ -67,6 +69,25 @@ function hasRetention(world: CrashWorld): string | undefined {
   const rule = dataOf(world.sim).buckets.get("photos")?.lockRule ?? "no default retention";
   return has(1, 1, 1)(world) ?? (rule.includes("<Days>30</Days>") ? undefined : rule);
 }
+
+function removeWithObjects(world: CrashWorld): void {
+  const { buckets } = dataOf(world.sim);
+  for (const [path, bucket] of buckets) buckets.set(path, { ...bucket, objects: 2 });
+  remove("own")(world);
+}
+
+/** Deletes the claim, and lets the user act once the operator says that its bucket has an hour. */
+const withinTheHour =
+  (act: (world: CrashWorld, record: ObjectBucket) => void) => (world: CrashWorld) => {
+    let hasActed = false;
+    world.sim.store.subscribe(() => {
+      const [record] = hasActed ? [] : world.user.list(ObjectBucket);
+      if (record?.status?.message?.includes("an hour after") !== true) return;
+      hasActed = true;
+      world.clock.after(1000, () => act(world, record));
+    });
+    removeWithObjects(world);
+  };
 
 /** Claims come, change, share a bucket, and go. */
 export const workloads: readonly Workload[] = [
@@ -152,11 +173,7 @@ export const workloads: readonly Workload[] = [
     name: "delete-bucket-claim-with-object-lock-and-versions",
     from,
     before: withLockedClaim,
-    act: (world) => {
-      const { buckets } = dataOf(world.sim);
-      for (const [path, bucket] of buckets) buckets.set(path, { ...bucket, objects: 2 });
-      remove("own")(world);
-    },
+    act: removeWithObjects,
     wants: ({ user }) => {
       const message = user.list(ObjectBucketClaim).map(readyOf)[0]?.message ?? "the claim is gone";
       return message.includes("buckets with object lock") ? undefined : message;
@@ -188,6 +205,38 @@ export const workloads: readonly Workload[] = [
     from,
     before: withClaim("deleted"),
     act: remove("own"),
+    wants: has(0, 0, 0),
+  },
+  {
+    name: "delete-bucket-claim-with-objects",
+    from,
+    before: withClaim("deleted"),
+    act: removeWithObjects,
+    wants: (world) => {
+      const phases = world.user.list(ObjectBucket).map(({ status }) => status?.phase);
+      const left = hasReady(ObjectBucketClaim, { objects: 0, users: 1, buckets: 1 })(world);
+      return left ?? (phases.join() === "Released" ? undefined : `phases: ${phases.join()}`);
+    },
+  },
+  {
+    name: "delete-bucket-claim-and-claim-its-released-bucket",
+    from,
+    before: withClaim("deleted"),
+    act: withinTheHour((world) =>
+      create(world, "heir", { storageClassName: "deleted", bucketName: "photos" }),
+    ),
+    wants: has(1, 1, 1),
+  },
+  {
+    name: "delete-bucket-claim-and-purge-its-released-bucket",
+    from,
+    before: withClaim("deleted"),
+    act: withinTheHour(({ user }, { metadata: { name = "" } }) => {
+      const record = user.get(ObjectBucket, { name });
+      const annotations = { [forceDeletion]: "true" };
+      if (record !== undefined)
+        user.change(ObjectBucket, record, (it) => withMetadata(it, { annotations }));
+    }),
     wants: has(0, 0, 0),
   },
   {

@@ -34,3 +34,8 @@ export function hasDefaultImage({ metadata, spec }: CephCluster): boolean {
   const image = metadata.annotations?.["ceph.rook.io/default-image"];
   return image !== undefined && image === spec.cephVersion?.image;
 }
+
+/** Whether a user has confirmed that the deletion of the cluster destroys all its data. */
+export function isCleanupConfirmed(cluster: CephCluster | undefined): boolean {
+  return cluster?.spec.cleanupPolicy?.confirmation === "yes-really-destroy-data";
+}

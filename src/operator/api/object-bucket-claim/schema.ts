@@ -69,7 +69,13 @@ export const bucketSpec = z
 
 /** The status of an ObjectBucket. */
 export const bucketStatus = z
-  .object({ phase: text("Bound or Released.") })
+  .object({
+    phase: text("Bound, or Released if the bucket of a deleted claim waits for its purge."),
+    reason: text(
+      "PurgingBucket while RGW deletes the objects of a Released bucket, else Deleting.",
+    ),
+    message: text("What a Released bucket waits for."),
+  })
   .describe("Observed state of the bucket.");
 
 /** The CustomResourceDefinition of ObjectBucketClaim. */
@@ -102,6 +108,7 @@ export const bucketCrd: Readonly<CrdDefinition> = {
     column("Bucket", "string", ".spec.endpoint.bucketName"),
     column("Reclaim", "string", ".spec.reclaimPolicy"),
     ...phaseAndAge,
+    column("Message", "string", ".status.message", "wide"),
   ],
   spec: bucketSpec,
   status: bucketStatus,

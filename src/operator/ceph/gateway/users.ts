@@ -45,7 +45,7 @@ export interface UserSettings {
   readonly displayName?: string | undefined;
   readonly maxBuckets?: number | undefined;
   readonly opMask?: string | undefined;
-  /** They replace all placement tags; an empty list changes nothing. */
+  /** They replace all placement tags. */
   readonly tags?: readonly string[] | undefined;
 }
 
@@ -98,7 +98,8 @@ const settingsOf = ({
   "display-name": displayName,
   "max-buckets": maxBuckets,
   "op-mask": opMask,
-  "placement-tags": tags?.join(","),
+  // RGW ignores an empty parameter, and reads a lone comma as an empty list
+  "placement-tags": tags && (tags.join(",") || ","),
 });
 
 /**

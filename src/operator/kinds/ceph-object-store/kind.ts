@@ -9,7 +9,10 @@ import { objectStoreProblems } from "../../api/ceph-object-store/problems.ts";
 import { CephObjectStoreAccount } from "../../api/ceph-object-store-account/ceph-object-store-account.ts";
 import { CephObjectStoreUser } from "../../api/ceph-object-store-user/ceph-object-store-user.ts";
 import { CephObjectZone } from "../../api/ceph-object-zone/ceph-object-zone.ts";
-import { ObjectBucketClaim } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  ObjectBucket,
+  ObjectBucketClaim,
+} from "../../api/object-bucket-claim/object-bucket-claim.ts";
 import { daemonReads } from "../../reconciler/child-daemons/child-daemons.ts";
 import { defineChildKind } from "../../reconciler/child-kind.ts";
 import { triggerUsersOfSecret } from "../../reconciler/trigger-concerned.ts";
@@ -33,6 +36,7 @@ export const objectStoreKind = defineChildKind<CephObjectStore, StoreReason>({
     CephObjectStoreUser,
     CephObjectStoreAccount,
     ObjectBucketClaim,
+    ObjectBucket,
     CephObjectStore,
     CephBlockPool,
   ],

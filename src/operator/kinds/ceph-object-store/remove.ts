@@ -26,6 +26,11 @@ import {
   ObjectBucket,
   ObjectBucketClaim,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import {
+  purgeCommandFor,
+  type ReleasedBucket,
+  releasedBucketOf,
+} from "../../api/object-bucket-claim/released-bucket.ts";
 import { isForced } from "../../api/shared/force-deletion.ts";
 import { givenPool, sharesPools } from "../../api/shared/zone-pools.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -92,8 +97,8 @@ export async function storeDependents(world: World, act: Act): Promise<readonly 
 }
 
 /**
- * The users and accounts of the store; and its bound claims, unless it is forced. Without RGWs,
- * their keys could not be taken away.
+ * The users and accounts of the store; and unless it is forced, its bound claims and the buckets
+ * that wait for their purge. Without RGWs, neither keys nor buckets could be removed.
  */
 async function clientsOf(
   { object, namespace, name }: World,
@@ -107,24 +112,40 @@ async function clientsOf(
   const accounts = (await listIfInstalled(kube, CephObjectStoreAccount, namespace)).filter(
     ({ spec }) => spec.store === name,
   );
-  const records = isForced(object)
-    ? []
-    : (await listIfInstalled(kube, ObjectBucket)).filter((record) =>
-        isThis(bindingOf(record)?.store),
-      );
+  const allRecords = isForced(object) ? [] : await listIfInstalled(kube, ObjectBucket);
+  const records = allRecords.filter((record) => isThis(bindingOf(record)?.store));
+  const released = allRecords
+    .flatMap((record) => releasedBucketOf(record) ?? [])
+    .filter(({ store }) => isThis(store));
   const byName = Map.groupBy(records, ({ spec }) => spec.claimRef?.["name"]);
   const claims = (
     records.length === 0 ? [] : await listIfInstalled(kube, ObjectBucketClaim)
   ).filter((claim) => byName.get(claim.metadata.name)?.some((record) => isBoundTo(record, claim)));
   const shown = ({ metadata }: KubeObject) =>
     (metadata.namespace === namespace ? "" : `${metadata.namespace}/`) + metadata.name;
-  return [
+  const objects = [
     ...Map.groupBy<string, KubeObject>([...users, ...accounts, ...claims], ({ kind }) => kind),
   ].map(([what, all]) => ({
     what,
     count: all.length,
     names: all.map(shown).sort(),
   }));
+  return [...objects, ...releasedDependents(released)];
+}
+
+function releasedDependents(released: readonly ReleasedBucket[]): Dependents[] {
+  if (released.length === 0) return [];
+  const sorted = released.toSorted((a, b) => a.bucket.localeCompare(b.bucket));
+  // a message lists no more names than these
+  const command = purgeCommandFor(sorted.slice(0, 10).map(({ record }) => record.metadata.name));
+  return [
+    {
+      what: "buckets of deleted claims",
+      count: sorted.length,
+      names: sorted.map(({ bucket }) => bucket),
+      remedy: `the operator deletes each of these buckets an hour after its claim; to delete them now, run ${command}`,
+    },
+  ];
 }
 
 /** Undefined if the store has no clients. */

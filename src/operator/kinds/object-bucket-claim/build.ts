@@ -6,11 +6,13 @@ import {
   ObjectBucketClaim,
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { releasedLabel, releasedNameOf } from "../../api/object-bucket-claim/released-bucket.ts";
 import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import type { S3Keys } from "../../ceph/ceph.ts";
 import { finalizerOf } from "../../reconciler/deletion/finalizer.ts";
 import type { Handout } from "../../reconciler/hand-out.ts";
 import { keysToHandOut } from "../../rgw/store-users.ts";
+import type { BoundBucket } from "./ownership.ts";
 import type { Source } from "./source.ts";
 
 /** What an ObjectBucket records. */
@@ -29,7 +31,6 @@ export function objectBucket(
   claim: Stored<ObjectBucketClaim>,
   { source, uid, config, endpoint, bucketId }: Recorded,
 ): ObjectBucket {
-  const { namespace, name, uid: claimUid } = claim.metadata;
   return {
     apiVersion: ObjectBucket.apiVersion,
     kind: ObjectBucket.kind,
@@ -41,13 +42,7 @@ export function objectBucket(
     spec: {
       storageClassName: source.storageClassName,
       reclaimPolicy: source.reclaimPolicy,
-      claimRef: {
-        apiVersion: ObjectBucketClaim.apiVersion,
-        kind: ObjectBucketClaim.kind,
-        namespace,
-        name,
-        uid: claimUid,
-      },
+      claimRef: referenceTo(claim),
       endpoint: {
         bucketHost: endpoint.host,
         bucketPort: endpoint.port,
@@ -65,6 +60,43 @@ export function objectBucket(
         ...(source.isShared ? { shared: "true" } : {}),
       },
     },
+  };
+}
+
+/** The ObjectBucket that outlives a deleted claim; see `released-bucket.ts`. */
+export function releasedObjectBucket(
+  claim: Stored<ObjectBucketClaim>,
+  { source, bound, bucket }: BoundBucket,
+): ObjectBucket {
+  const { namespace, uid } = claim.metadata;
+  return {
+    apiVersion: ObjectBucket.apiVersion,
+    kind: ObjectBucket.kind,
+    metadata: { name: releasedNameOf(uid), labels: { [releasedLabel]: namespace } },
+    spec: {
+      storageClassName: source.storageClassName,
+      reclaimPolicy: "Delete",
+      claimRef: referenceTo(claim),
+      endpoint: { bucketName: source.bucket },
+      additionalState: {
+        releasedUser: bound.user,
+        objectStoreName: source.store.name,
+        objectStoreNamespace: source.store.namespace,
+        bucketId: bucket.marker,
+        ...(bound.isGenerated ? {} : { bucketOwner: bound.user }),
+      },
+    },
+  };
+}
+
+function referenceTo({ metadata }: Stored<ObjectBucketClaim>): Record<string, string> {
+  const { apiVersion, kind } = ObjectBucketClaim;
+  return {
+    apiVersion,
+    kind,
+    namespace: metadata.namespace,
+    name: metadata.name,
+    uid: metadata.uid,
   };
 }
 

@@ -6,6 +6,7 @@ import {
   type ObjectBucketClaim,
   objectBucketNameOf,
 } from "../../api/object-bucket-claim/object-bucket-claim.ts";
+import { listReleasedBuckets } from "../../api/object-bucket-claim/released-bucket.ts";
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { longestIamUid } from "../../ceph/gateway/user-policies.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
@@ -97,11 +98,31 @@ export async function chooseUser(
   if (isShared) return chosen;
   const taken = { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket: source.bucket }) };
   if (bound === undefined && (await isClaimed(act, source, bucket))) return taken;
-  if (bucket === undefined || owns(user, bucket) || owns(former, bucket)) return chosen;
-  return (
-    (bound === undefined && !isNamed ? await inherit(claim, act, asked, bucket) : undefined) ??
-    taken
-  );
+  if (bucket === undefined) return chosen;
+  const isOfUser = owns(user, bucket) || owns(former, bucket);
+  if (bound !== undefined) return isOfUser ? chosen : taken;
+  // this comes before `inherit` reads the owner, whose tags change until the hour has ended
+  const wait = await waitIfReleased(claim, act, bucket);
+  if (isOfUser) return wait ?? chosen;
+  const inherited = (isNamed ? undefined : await inherit(claim, act, asked, bucket)) ?? taken;
+  return wait !== undefined && "found" in inherited ? wait : inherited;
+}
+
+/**
+ * A bucket that waits for its purge goes to no claim. The pass over its ObjectBucket ends that wait
+ * if a claim of the same namespace wants it, so a purge and a binding never overlap.
+ */
+async function waitIfReleased(
+  claim: ObjectBucketClaim,
+  { live }: Act,
+  { bucket, marker }: RgwBucket,
+): Promise<StepResult<never, ClaimReason> | undefined> {
+  const released = (await listReleasedBuckets(live)).find(({ bucketId }) => bucketId === marker);
+  if (released === undefined) return undefined;
+  if (released.claim.namespace !== claim.metadata.namespace)
+    return { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket }) };
+  const message = explainClaim({ type: "stillReleased", bucket });
+  return { outcome: waiting("CancellingPurge", message, recheck.change) };
 }
 
 /** The id of a new user: `obc-namespace-name-uid`, shortened so that the user can have a policy. */

@@ -1,4 +1,5 @@
 import type { ClaimField } from "../../api/object-bucket-claim/claim-config.ts";
+import { purgeCommandFor } from "../../api/object-bucket-claim/released-bucket.ts";
 import { visible } from "../../ceph/quote.ts";
 import { nearlyFull, type TightLimit } from "./quota.ts";
 
@@ -18,6 +19,10 @@ export type ClaimFact =
       readonly namespace: string;
       readonly handOver: string;
     }
+  /** `name` is that of the ObjectBucket that outlives the claim. */
+  | { readonly type: "released"; readonly bucket: string; readonly name: string }
+  | { readonly type: "keptWithoutRecord" | "stillReleased"; readonly bucket: string }
+  | { readonly type: "inherited"; readonly bucket: string; readonly objects: number }
   | { readonly type: "classMissing"; readonly storageClass: string }
   | { readonly type: "classWithoutStore"; readonly storageClass: string }
   | { readonly type: "storeDeleting"; readonly store: string }
@@ -81,6 +86,14 @@ export function explainClaim(fact: ClaimFact): string {
       return "a new claim in the same namespace can name it in spec.bucketName";
     case "keptElsewhere":
       return `Bucket ${fact.bucket} was kept for namespace ${visible(fact.namespace)}, where its claim was deleted; create the claim there, or choose another spec.bucketName; ${fact.handOver}`;
+    case "released":
+      return `The operator deletes bucket ${fact.bucket} with its objects in an hour, unless a claim in this namespace specifies it in spec.bucketName; to delete it now, an administrator can run ${purgeCommandFor([fact.name])}`;
+    case "keptWithoutRecord":
+      return `The operator keeps bucket ${fact.bucket}, because the CRD of the ObjectBuckets is being deleted; ${explainClaim({ type: "wayToClaimAgain" })}`;
+    case "stillReleased":
+      return `Bucket ${fact.bucket} comes from a deleted claim; this claim gets it once the operator has cancelled the purge. If RGW is already deleting its objects, the claim waits for the end of that`;
+    case "inherited":
+      return `This claim gets the existing bucket ${fact.bucket}, which has earlier objects (${fact.objects})`;
     case "classMissing":
       return fact.storageClass === ""
         ? "spec.storageClassName is not set"

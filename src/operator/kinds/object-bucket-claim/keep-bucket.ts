@@ -2,11 +2,14 @@ import { bucketPath, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
 import { leaveOrWait, type Refusal } from "../../reconciler/deletion/gate.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconciler/pass/outcome.ts";
+import type { ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isAtRest, type StorePass, sampleMs } from "../../rgw/purge.ts";
 import { explainClaim } from "./explain.ts";
 import type { ClaimReason } from "./reasons.ts";
 import type { Bound } from "./source.ts";
 import { hasUploadsStopped, resumeUploads } from "./uploads.ts";
+
+type ClaimPass = StorePass & { readonly world: ChildWorld };
 
 /** The bucket of a deleted claim. `own` is its user, if that belongs to the claim. */
 interface KeptBucket {
@@ -20,7 +23,7 @@ interface KeptBucket {
  * which goes on. So the event `Preserved` needs evidence that none runs.
  */
 export async function keepBucket(
-  pass: StorePass,
+  pass: ClaimPass,
   kept: KeptBucket,
   refusal: Refusal,
 ): Promise<StepOutcome<ClaimReason>> {
@@ -45,7 +48,7 @@ export async function keepBucket(
 }
 
 /** For a `bucketOwner`, only the time tells: a purge that lasts is sent after a pause. */
-function mayHaveGotPurge({ world }: StorePass, { bound, bucket, own }: KeptBucket): boolean {
+function mayHaveGotPurge({ world }: ClaimPass, { bound, bucket, own }: KeptBucket): boolean {
   if (bucket.object_lock_enabled === true) return false;
   if (bound.isGenerated) return own !== undefined && hasUploadsStopped(own);
   return world.now - Date.parse(world.object.metadata.deletionTimestamp ?? "") >= sampleMs;

@@ -35,7 +35,7 @@ import { nameProblems, type Source, sourceOf } from "./source.ts";
 export const claimKind: Readonly<KindDefinition<ObjectBucketClaim, never>> = {
   kind: ObjectBucketClaim,
   about:
-    "A bucket claim creates a bucket and a user for it. The operator writes the bucket's address to a ConfigMap and the user's keys to a Secret, both with the claim's name. The claim's phase is `Pending` or `Bound`. If you delete the claim, its keys are revoked. If the reclaim policy is `Delete`, the operator also deletes the bucket and its objects, as soon as no other claim uses the bucket. A bucket with object lock is deleted only when it is empty. The bucket is kept if a waiting claim refers to it, or if the CRD is being deleted.",
+    "A bucket claim creates a bucket and a user for it. The operator writes the bucket's address to a ConfigMap and the user's keys to a Secret, both with the claim's name. The claim's phase is `Pending` or `Bound`. If you delete the claim, its keys are revoked. If the reclaim policy is `Delete`, the operator also deletes the bucket and its objects, as soon as no other claim uses the bucket. A bucket with objects is deleted an hour after its claim, and until then a claim in the same namespace can take it over. A bucket with object lock is deleted only when it is empty. The bucket is kept if a waiting claim refers to it, or if the CRD is being deleted.",
   crd: async () => (await import("../../api/object-bucket-claim/schema.ts")).claimCrd,
   moreCrds: [async () => (await import("../../api/object-bucket-claim/schema.ts")).bucketCrd],
   reasons: claimReasons,

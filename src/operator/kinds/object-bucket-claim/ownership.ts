@@ -3,7 +3,14 @@ import { isUidOfClaim } from "../../api/shared/reserved-uid.ts";
 import { objectsIn, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import type { Proof } from "../../reconciler/deletion/gate.ts";
-import { adoptionMark, hasMark, markIn, namespaceMark, ownerMark } from "../../rgw/owner-mark.ts";
+import {
+  adoptionMark,
+  hasMark,
+  markIn,
+  namespaceMark,
+  ownerMark,
+  releaseMark,
+} from "../../rgw/owner-mark.ts";
 import type { Bound, Source } from "./source.ts";
 
 /** The display name of a claim's user. */
@@ -19,6 +26,9 @@ export function owns(user: RgwUser | undefined, bucket: RgwBucket): boolean {
 const isGeneratedFor = ({ metadata }: ObjectBucketClaim, uid: string): boolean =>
   uid.endsWith(`-${metadata.uid}`);
 
+const isReleasedBy = ({ metadata: { uid } }: ObjectBucketClaim, user: RgwUser): boolean =>
+  uid !== undefined && hasMark(user, releaseMark(uid, { isGenerated: true }));
+
 /**
  * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The
  * id counts first, because earlier releases let a copy of the claim take the user. They have set no
@@ -30,6 +40,8 @@ export function isOwnUser(
   user: RgwUser,
 ): boolean {
   if (isGeneratedFor(claim, user.user_id)) return true;
+  // an interrupted deletion has left it to the namespace already
+  if (isReleasedBy(claim, user)) return true;
   if (markIn(user.placement_tags) !== undefined) return hasMark(user, ownerMark(claim));
   if (hasMark(user, adoptionMark(claim))) return false;
   return bound?.isOfClaim === true && bound.user === user.user_id;

@@ -28,8 +28,9 @@ export async function purgeRequest(
   source: Source,
 ): Promise<Proof> {
   if (source.reclaimPolicy !== "Delete") return keptBecause("retained");
-  if (await isAwaited(live, source)) return keptBecause("awaited");
-  if (await isDeletedWithCrd(live, claim)) return keptBecause("crdDeleted");
+  if ((await waitingClaimsOf(live, source)).length > 0) return keptBecause("awaited");
+  if (await isCrdDeletedSince(live, claim.metadata.deletionTimestamp))
+    return keptBecause("crdDeleted");
   return deletionOf(claim);
 }
 
@@ -38,18 +39,27 @@ function keptBecause(type: KeptBecause): Proof {
 }
 
 /**
- * If a user removes the finalizer of a deleted CRD, its claims remain in etcd. They return, still
- * deleted, with the next CRD of that name.
+ * Whether the CRD of the claims is deleted, or was created again after `time`. If a user removes the
+ * finalizer of a deleted CRD, its claims remain in etcd. They return, still deleted, with the next
+ * CRD of that name.
  */
-async function isDeletedWithCrd(live: KubeReader, claim: ObjectBucketClaim): Promise<boolean> {
+export async function isCrdDeletedSince(
+  live: KubeReader,
+  time: string | undefined,
+): Promise<boolean> {
   const crd = await live.get(CustomResourceDefinition, { name: crdName });
   if (crd === undefined || crd.metadata.deletionTimestamp !== undefined) return true;
   const createdAt = Date.parse(crd.metadata.creationTimestamp ?? "");
-  return createdAt > Date.parse(claim.metadata.deletionTimestamp ?? "");
+  return createdAt > Date.parse(time ?? "");
 }
 
-/** Whether a claim without an ObjectBucket names the bucket, itself or in its StorageClass. */
-async function isAwaited(live: KubeReader, source: Source): Promise<boolean> {
+type Place = Pick<Source, "store" | "bucket">;
+
+/** The claims without an ObjectBucket that name the bucket, themselves or in their StorageClass. */
+export async function waitingClaimsOf(
+  live: KubeReader,
+  source: Place,
+): Promise<Stored<ObjectBucketClaim>[]> {
   const sharingClasses = (await live.list(StorageClass))
     .filter(({ parameters }) => parameters?.["bucketName"] === source.bucket)
     .map(({ metadata }) => metadata.name);
@@ -58,15 +68,23 @@ async function isAwaited(live: KubeReader, source: Source): Promise<boolean> {
       metadata.deletionTimestamp === undefined &&
       (spec?.bucketName === source.bucket || sharingClasses.includes(spec?.storageClassName ?? "")),
   );
-  for (const candidate of candidates) {
-    const wanted = await sourceOf(live, candidate);
-    if (wanted === "foreign") continue;
-    // without a usable StorageClass, nothing says that the claim means another store
-    if ("type" in wanted) return true;
-    const isWaiting = wanted.bound === undefined && wanted.bucket === source.bucket;
-    if (isWaiting && (await haveSameBuckets(live, wanted.store, source.store))) return true;
-  }
-  return false;
+  const waiting = [];
+  for (const candidate of candidates)
+    if (await waitsFor(live, candidate, source)) waiting.push(candidate);
+  return waiting;
+}
+
+async function waitsFor(
+  live: KubeReader,
+  claim: ObjectBucketClaim,
+  source: Place,
+): Promise<boolean> {
+  const wanted = await sourceOf(live, claim);
+  if (wanted === "foreign") return false;
+  // without a usable StorageClass, nothing says that the claim means another store
+  if ("type" in wanted) return true;
+  const isWaiting = wanted.bound === undefined && wanted.bucket === source.bucket;
+  return isWaiting && haveSameBuckets(live, wanted.store, source.store);
 }
 
 /** Whether two stores are the same, or serve one zone. */

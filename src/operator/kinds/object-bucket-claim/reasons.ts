@@ -19,6 +19,11 @@ export const claimReasons = {
     helps:
       "change the name that the message shows. To share an existing bucket, an administrator must specify the bucket in a StorageClass",
   },
+  CancellingPurge: {
+    meaning:
+      "the bucket comes from a deleted claim of the same namespace, and the operator has not yet cancelled its purge",
+    helps: "if this lasts, `kubectl get objectbuckets -o wide` shows why",
+  },
   BucketMissing: {
     meaning:
       "the bucket does not exist. Either the StorageClass specifies a bucket that does not exist, or the bucket of a bound claim has disappeared",

@@ -18,6 +18,7 @@ import {
   linkBucket,
   objectsIn,
   type RgwBucket,
+  versionsAndUploadsIn,
 } from "../../ceph/gateway/buckets.ts";
 import { type RgwUser, setUserQuota, usableKeysOf } from "../../ceph/gateway/users.ts";
 import type { HoldingSteps } from "../../reconciler/child-work.ts";
@@ -116,11 +117,10 @@ export async function reconcileClaim(
     return;
   const held = heldEarly ?? (await hold());
   const { found: record } = await run("new object bucket", async () => {
+    if (source.bound !== undefined) return { outcome: done, found: source.bound.object };
+    tellOfEarlierObjects(act, known);
     const first = objectBucket(claim, { ...recorded, bucketId: choice.bucket?.marker });
-    return {
-      outcome: done,
-      found: source.bound?.object ?? (await act.kube.create(ObjectBucket, first)),
-    };
+    return { outcome: done, found: await act.kube.create(ObjectBucket, first) };
   });
   if (record === undefined) return;
   const { found: user } = await run("user", () => ensureUser(act, known));
@@ -169,6 +169,14 @@ export async function reconcileClaim(
     handOut(world, act, ConfigMap, claimConfigMap(name, source, endpoint)),
   );
   if (isDone(secret, address)) await run("binding", () => bind(held, act, source, updated));
+}
+
+/** Whoever deletes a claim and creates it again may expect an empty bucket. */
+function tellOfEarlierObjects({ record }: Act, { bucket, source }: Known): void {
+  const objects = bucket === undefined || source.isShared ? 0 : versionsAndUploadsIn(bucket);
+  if (objects === 0) return;
+  const message = explainClaim({ type: "inherited", bucket: source.bucket, objects });
+  record({ type: "Normal", reason: "BucketInherited", message });
 }
 
 /**

@@ -19,7 +19,7 @@ import {
 import { isForced } from "../../api/shared/force-deletion.ts";
 import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/buckets.ts";
 import { unlessRefused } from "../../ceph/gateway/gateway.ts";
-import { getUser, keysOf, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
+import { getUser, keysOf, modifyUser, type RgwUser, removeUser } from "../../ceph/gateway/users.ts";
 import type { Dependents } from "../../reconciler/deletion/dependents.ts";
 import { finalizerOf, hasFinalizer } from "../../reconciler/deletion/finalizer.ts";
 import {
@@ -42,8 +42,9 @@ import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone } from "../../reconciler/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
 import { deleteUnlessLocked, lockedBuckets } from "../../rgw/locked-buckets.ts";
-import { namespaceMark } from "../../rgw/owner-mark.ts";
-import { bucketsOf, ensureMark, revokeKeys } from "../../rgw/store-users.ts";
+import { hasMark, namespaceMark, releaseMark, withMark } from "../../rgw/owner-mark.ts";
+import { isAtRest } from "../../rgw/purge.ts";
+import { bucketsOf, revokeKeys } from "../../rgw/store-users.ts";
 import { asUser, changeSharedPolicy } from "./bucket.ts";
 import { explainClaim } from "./explain.ts";
 import { keepBucket } from "./keep-bucket.ts";
@@ -51,11 +52,16 @@ import { type BoundBucket, isOwnUser, ownershipOfBucket } from "./ownership.ts";
 import { withoutAccess } from "./policy.ts";
 import { purgeRequest } from "./purge-request.ts";
 import type { ClaimReason } from "./reasons.ts";
+import { beginHour, getsAnHour, withdrawRelease } from "./release.ts";
+import { setReleaseMark } from "./release-mark.ts";
 import { type Bound, objectBucketOf, type Source } from "./source.ts";
-import { mayUpload, resumeUploads, stopUploads } from "./uploads.ts";
+import { hasUploadsStopped, mayUpload, resumeUploads, stopUploads } from "./uploads.ts";
 import { withKnownLock } from "./versioning.ts";
 
-/** Deletes the bucket if the gate allows it, and takes the claim's access away. */
+/**
+ * Deletes the bucket if the gate allows it, or releases it if it gets an hour first. Then takes the
+ * claim's access away.
+ */
 export async function removeClaim(
   world: ChildWorld<ObjectBucketClaim>,
   act: Act,
@@ -76,10 +82,13 @@ export async function removeClaim(
     bucket === undefined || source.isShared
       ? done
       : await deleteBucket(world, act, reached, { source, bound, bucket, user });
-  if (!isDone({ outcome: purged })) return purged;
+  const isReleased = purged === "released";
+  if (!isReleased && !source.isShared) await withdrawRelease(act, gateway, claim, bound);
+  if (!isReleased && !isDone({ outcome: purged })) return purged;
   // a guest's keys go first, because the bucket's owner may be unable to change the policy
   if (bound.isGenerated && user !== undefined)
-    await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim) });
+    await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim), isReleased });
+  if (isReleased) await setReleaseMark(act, gateway, { ...bound, claim: claim.metadata }, true);
   const isGuest =
     source.isShared && bucket !== undefined && (bound.bucketId ?? bucket.marker) === bucket.marker;
   // the statement of a borrowed user belongs to the claim that has created it
@@ -104,7 +113,7 @@ async function deleteBucket(
   act: Act,
   reached: ReachedStore,
   found: BoundBucket,
-): Promise<StepOutcome<ClaimReason>> {
+): Promise<StepOutcome<ClaimReason> | "released"> {
   const claim = world.object;
   const { source, bound, user } = found;
   const ownership = ownershipOfBucket(claim, found, "it stays with its owner");
@@ -129,6 +138,14 @@ async function deleteBucket(
   const own =
     bound.isGenerated && user !== undefined && isOwnUser(claim, bound, user) ? user : undefined;
   if (permit.state !== "permitted") return keepBucket(pass, { bound, bucket, own }, permit);
+  if (await getsAnHour(world, act, bucket)) {
+    // a purge that was forced, or sent by an earlier release, cannot be taken back
+    const isPurging =
+      own !== undefined &&
+      hasUploadsStopped(own) &&
+      !(await isAtRest(pass, bucketPath(bucket.bucket, bound.user), bucket));
+    if (!isPurging) return (await beginHour(act, claim, found)) ? "released" : done;
+  }
   // a bucket with object lock gets no purge, and its user may have to delete a late version
   if (own !== undefined && mayUpload(own) && bucket.object_lock_enabled === false) {
     await stopUploads(act.ceph, reached.gateway, own);
@@ -179,11 +196,14 @@ export async function retireUser(
     bound,
     user,
     request,
+    isReleased = false,
   }: {
     readonly claim: Stored<ObjectBucketClaim>;
     readonly bound: Bound;
     readonly user: RgwUser;
     readonly request: Proof;
+    /** Whether the user's bucket waits for its purge. */
+    readonly isReleased?: boolean;
   },
 ): Promise<void> {
   const { gateway } = reached;
@@ -202,7 +222,11 @@ export async function retireUser(
   await revokeKeys(permit, reached, { uid, keys: keysOf(user) });
   // the next claim of the bucket gets this user
   await resumeUploads(act.ceph, gateway, user);
-  await ensureMark(act.ceph, gateway, user, namespaceMark(claim));
+  const left = namespaceMark(claim);
+  if (hasMark(user, left)) return;
+  // one request sets both, because only the second mark then shows whose user it was
+  const released = isReleased ? [releaseMark(claim.metadata.uid, bound)] : [];
+  await modifyUser(act.ceph, gateway, uid, { tags: [...withMark(user, left), ...released] });
 }
 
 /** All four objects of a claim have the same finalizer with Rook. */

@@ -2,9 +2,11 @@ import {
   type Clock,
   type Kind,
   type Kube,
+  type KubeObject,
   type KubeReader,
+  keyOf,
   monotonicMs,
-  type NamespacedObject,
+  type Stored,
 } from "../../../library/kube/index.ts";
 import { isForced } from "../../api/shared/force-deletion.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -37,27 +39,28 @@ const trustedMs = 2000;
  *
  * @throws ObjectGoneError, or the signal's reason, from every call that would change something
  */
-export function guarded<T extends NamespacedObject>(
+export function guarded<T extends KubeObject>(
   kind: Kind<T>,
-  object: T,
+  object: Stored<T>,
   { kube, live, clock }: { readonly kube: Kube; readonly live: KubeReader; readonly clock: Clock },
   signal: AbortSignal,
 ): { readonly kube: Kube; readonly ceph: (connection: Ceph) => Ceph } {
   const { namespace, name, uid, generation, deletionTimestamp } = object.metadata;
+  const who = `${kind.kind} ${kind.namespaced ? `${namespace}/` : ""}${name}`;
   let asked: Promise<void> | undefined;
   let askedAt = 0;
   const ask = async (): Promise<void> => {
-    const found = await live.get(kind, { namespace, name });
+    const found = await live.get(kind, keyOf(object));
     if (
       found?.metadata.uid !== uid ||
       (found?.metadata.deletionTimestamp === undefined) !== (deletionTimestamp === undefined)
     )
-      throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} was deleted or replaced`);
+      throw new ObjectGoneError(`${who} was deleted or replaced`);
     if (found?.metadata.generation !== generation)
-      throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} has a newer spec`);
+      throw new ObjectGoneError(`${who} has a newer spec`);
     // an annotation does not change the generation
     if (isForced(object) && found !== undefined && !isForced(found))
-      throw new ObjectGoneError(`${kind.kind} ${namespace}/${name} is no longer forced`);
+      throw new ObjectGoneError(`${who} is no longer forced`);
   };
   const assure = async (): Promise<void> => {
     if (asked === undefined || monotonicMs(clock) - askedAt > trustedMs) {

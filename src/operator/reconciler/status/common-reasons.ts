@@ -129,6 +129,18 @@ export const commonEvents = {
       "the object was deleted, but something that belonged to it is kept in Ceph; the message says why",
     helps: "see the message",
   },
+  BucketReleased: {
+    type: "Normal",
+    meaning:
+      "a bucket claim was deleted with the policy `Delete`, and its bucket has objects. The operator [deletes the bucket an hour later](../s3/buckets.md#within-the-hour-after-a-deletion)",
+    helps:
+      "to use the bucket again, create a claim for it in the same namespace within that hour. To delete the bucket immediately, run the command in the message",
+  },
+  BucketInherited: {
+    type: "Normal",
+    meaning: "a new bucket claim gets an existing bucket, which has earlier objects",
+    helps: "if you have expected an empty bucket, delete those objects, or use another name",
+  },
   PurgeMayRun: {
     type: "Warning",
     meaning:

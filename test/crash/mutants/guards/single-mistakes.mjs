@@ -15,8 +15,15 @@ export const mutants = [
     name: "mistake-with-a-claim-costs-its-bucket",
     what: "a renamed claim purges the bucket that it specifies",
     file: "src/operator/kinds/object-bucket-claim/purge-request.ts",
-    find: "await isAwaited(live, source)",
+    find: "(await waitingClaimsOf(live, source)).length > 0",
     put: "false",
+    and: [
+      {
+        file: "src/operator/kinds/object-bucket-claim/remove.ts",
+        find: "await getsAnHour(world, act, bucket)",
+        put: "false",
+      },
+    ],
     test,
     named: "rename ObjectBucketClaim",
   },

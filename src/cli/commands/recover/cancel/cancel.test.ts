@@ -11,7 +11,7 @@ import {
   type Target,
 } from "../../../../../test/support/deletion-scene.ts";
 import { putToSleep } from "../../../../../test/support/put-to-sleep.ts";
-import { holderOf, keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
+import { dataOf, holderOf, keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
 import {
   ConfigMap,
   CustomResourceDefinition,
@@ -222,9 +222,23 @@ describe("an object returns", () => {
     expect(await stateOf(scene)).toEqual(scene.before);
   });
 
+  test("only with its bucket, if it is a bucket claim that is gone already", async () => {
+    const scene = await afterDeleting([store]);
+    const { buckets } = dataOf(scene.world.sim);
+    await scene.remove([claim]);
+    await scene.world.reconcileOthers();
+
+    await scene.run();
+    await scene.world.reconcileOthers();
+
+    expect(scene.said.join()).toContain("apps/photos is already gone");
+    expect([buckets.size, await scene.kube.list(ObjectBucket)]).toEqual([1, []]);
+  });
+
   test("and can write again, if it is a bucket claim whose purge was about to begin", async () => {
     const scene = await afterDeleting([store]);
     const opMask = () => holderOf(scene.world.sim, keyOf("apps/photos"))?.op_mask;
+    await scene.kube.mergePatch(claim[0], keyOf("apps/photos"), forced);
     await scene.remove([claim]);
     await scene.world.reconcileOthers();
     expect(opMask()).toBe("read");

@@ -29,6 +29,7 @@ import {
 import { kindOf } from "./kinds.ts";
 import { absentOf, hasLostMons, observeLinks, observePending } from "./observe.ts";
 import { forget, isOfCancellation, ofCancellation, save } from "./record.ts";
+import { explainReleased, retainReleased } from "./released-buckets.ts";
 import {
   attach,
   detach,
@@ -52,7 +53,8 @@ export async function cancelDeletion(
   const { namespace } = options;
   const pending = await observeCancellable(tools, namespace);
   if (pending === undefined) return undefined;
-  for (const line of [...explainPlan(pending), ...explainRook(rook)]) say(line);
+  const ofBuckets = await explainReleased(kube, namespace);
+  for (const line of [...explainPlan(pending), ...ofBuckets, ...explainRook(rook)]) say(line);
   if (options.isDryRun) return "unchanged";
   if (!(await tools.confirm())) return "declined";
 
@@ -97,6 +99,7 @@ async function cancelPaused(
   const pending = (await observeCancellable(tools, namespace)) ?? paused;
   const { kept: objects } = objectsOf(pending);
   await retainBuckets(kube, objects);
+  await retainReleased(kube, namespace);
   say("Saving the objects …");
   const found = await observeLinks(kube, objects);
   const links = allLinks(pending.saved, found);

@@ -5,9 +5,12 @@ import { CephBucketTopic } from "../../src/operator/api/ceph-bucket-topic/ceph-b
 import { CephObjectStore } from "../../src/operator/api/ceph-object-store/ceph-object-store.ts";
 import { ObjectBucketClaim as Claim } from "../../src/operator/api/object-bucket-claim/object-bucket-claim.ts";
 import type { Ceph } from "../../src/operator/ceph/ceph.ts";
+import { createBucket } from "../../src/operator/ceph/gateway/buckets.ts";
 import { type Gateway, refusalCode } from "../../src/operator/ceph/gateway/gateway.ts";
 import { setNotification } from "../../src/operator/ceph/gateway/notifications.ts";
 import { getTopic, setTopic } from "../../src/operator/ceph/gateway/topics.ts";
+import { getUserMetadata, policiesIn } from "../../src/operator/ceph/gateway/user-metadata.ts";
+import { createUser, getUser, keysOf } from "../../src/operator/ceph/gateway/users.ts";
 import { topicOf } from "../support/notification-objects.ts";
 import { keyOf } from "../support/store-objects.ts";
 import type { createStoreScene } from "../support/store-scene.ts";
@@ -72,6 +75,32 @@ export function testClaimTopics(open: () => Promise<TopicScene>): void {
       await application.publishTo(`${id}-own`),
     ]).toEqual(["AuthorizationError", "AccessDenied", "accepted"]);
     expect(await scene.remove(Claim, path)).toBe("gone");
+  });
+
+  test("lets an earlier user with a long id keep its topic, and create no other", async () => {
+    const scene = await open();
+    const { ceph, gateway } = scene;
+    const uid = `obc-apps-${"long".repeat(16)}`;
+    const tags = ["ceph.rook.io/owner:objectbucketclaim/apps"];
+    await createUser(ceph, gateway, uid, { displayName: uid, hasKey: true, tags });
+    const user = await getUser(ceph, gateway, uid);
+    const [keys] = user === undefined ? [] : keysOf(user);
+    if (keys === undefined) throw new Error("the user has no keys");
+    const owner = { ...gateway, keys };
+    await createBucket(ceph, owner, "of-long-id");
+    const settings = { uri: addressOf("kept"), isPersistent: false, opaqueData: "", options: {} };
+    await setTopic(ceph, owner, "kept", settings);
+
+    const spec = { storageClassName: "deleted", bucketName: "of-long-id" };
+    expect(await scene.create(Claim, "apps/long-id", spec)).toBe(ready);
+
+    const application = await applicationOf(scene, "apps/long-id");
+    expect([await application.createTopic("another"), await application.publishTo("kept")]).toEqual(
+      ["AuthorizationError", "accepted"],
+    );
+    expect(application.owner.keys).toEqual(keys);
+    const policies = policiesIn(await getUserMetadata(ceph, gateway, uid));
+    expect(Object.keys(policies)).toEqual(["obc-topics"]);
   });
 
   test("sets a CephBucketNotification whose topic is newer than the claim's last pass", async () => {

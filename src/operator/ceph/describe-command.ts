@@ -22,7 +22,7 @@ const harmless: ReadonlySet<string> = new Set(
     // RGW
     "Action Name PolicyName TopicArn UserName",
     "account-id bucket data-extra-pool data-pool display-name endpoints",
-    "index-pool method notification op-mask placement-id quota-type rgw-realm rgw-zone",
+    "index-pool metadata-key method notification op-mask placement-id quota-type rgw-realm rgw-zone",
     "rgw-zonegroup storage-class store uid user-caps",
     "default-placement default-storage-class key-type placement-tags",
   ].flatMap((line) => line.split(" ")),

@@ -8,12 +8,22 @@ import { CephBucketTopic, storeOf } from "../api/ceph-bucket-topic/ceph-bucket-t
 import { listIfInstalled } from "../api/if-installed.ts";
 import type { Binding } from "../api/object-bucket-claim/object-bucket-claim.ts";
 import type { Ceph } from "../ceph/ceph.ts";
+import type { RgwSite } from "../ceph/commands/rgw.ts";
 import { type Gateway, unlessRefused } from "../ceph/gateway/gateway.ts";
 import { listNotifications } from "../ceph/gateway/notifications.ts";
 import { listTopicsOf, topicNameIn } from "../ceph/gateway/topics.ts";
+import { getUserMetadata, policiesIn, setUserPolicies } from "../ceph/gateway/user-metadata.ts";
 import { getUserPolicy, setUserPolicy } from "../ceph/gateway/user-policies.ts";
 import type { Act } from "../reconciler/pass/pass.ts";
 import { olderTopic } from "./topic-owner.ts";
+
+const policyName = "obc-topics";
+
+const noCreation = {
+  Effect: "Deny",
+  Action: ["sns:CreateTopic", "sns:SetTopicAttributes"],
+  Resource: "*",
+} as const;
 
 /** The user of a bucket claim. */
 export interface ClaimUser extends Binding {
@@ -34,7 +44,7 @@ export function ensureTopicPolicy(
   user: ClaimUser,
   mayCreate: () => Promise<boolean>,
 ): Promise<void> {
-  const key = { uid: user.user, name: "obc-topics" };
+  const key = { uid: user.user, name: policyName };
   const update = async () => {
     const current = await getUserPolicy(ceph, admin, key);
     if (current === undefined && !(await mayCreate())) return;
@@ -47,6 +57,28 @@ export function ensureTopicPolicy(
   };
   // the passes of the claim and of its notifications all write this policy
   return inTurn(signal, update, `topic policy of ${user.user}`);
+}
+
+/**
+ * Lets a user whose id is too long for IAM create or change no topic. It may still publish to any:
+ * a list of allowed topics would have to change, and after a rollback nothing could change it.
+ */
+export async function ensureTopicPolicyOfLongId(
+  { ceph, inTurn, signal }: Act,
+  admin: Gateway,
+  { uid, site }: { readonly uid: string; readonly site: RgwSite },
+  mayCreate: () => Promise<boolean>,
+): Promise<void> {
+  const hasPolicy = policyName in policiesIn(await getUserMetadata(ceph, admin, uid));
+  if (hasPolicy || !(await mayCreate())) return;
+  const policy = JSON.stringify({ Version: "2012-10-17", Statement: [noCreation] });
+  const add = async () => {
+    const metadata = await getUserMetadata(ceph, admin, uid);
+    const policies = { ...policiesIn(metadata), [policyName]: policy };
+    await setUserPolicies(ceph, site, { uid, metadata }, policies);
+  };
+  // the write replaces the whole user, so it must not wait behind those of other claims
+  await inTurn(signal, add, "metadata of users");
 }
 
 /** The CephBucketTopics that manage their topic in the user's store. */
@@ -92,9 +124,6 @@ function policyFor(topics: readonly string[]): string {
   const others = allowed.length === 0 ? { Resource: "*" } : { NotResource: allowed };
   return JSON.stringify({
     Version: "2012-10-17",
-    Statement: [
-      { Effect: "Deny", Action: ["sns:CreateTopic", "sns:SetTopicAttributes"], Resource: "*" },
-      { Effect: "Deny", Action: ["sns:Publish"], ...others },
-    ],
+    Statement: [noCreation, { Effect: "Deny", Action: ["sns:Publish"], ...others }],
   });
 }

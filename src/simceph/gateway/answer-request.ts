@@ -31,6 +31,7 @@ const capabilities: Readonly<Record<string, string>> = {
   "/admin/user": "users",
   "/admin/bucket": "buckets",
   "/admin/account": "accounts",
+  "/admin/metadata/user": "metadata",
 };
 
 /**

@@ -1,3 +1,4 @@
+import { encodePolicies, policyAttribute } from "../../operator/ceph/gateway/user-metadata.ts";
 import { longestIamUid } from "../../operator/ceph/gateway/user-policies.ts";
 import { element, writeXml } from "../../operator/ceph/gateway/xml.ts";
 import { type GatewayCall, type GatewayHandlers, isAtLeast, refusal } from "./gateway-call.ts";
@@ -8,6 +9,14 @@ export const userPolicyHandlers: Readonly<GatewayHandlers> = {
     const json = call.data.userPolicies?.[uidIn(call)]?.[String(call.command["PolicyName"])];
     if (json === undefined) throw refusal(call, 404, "NoSuchEntity");
     return writeXml(element("GetUserPolicyResult", [element("PolicyDocument", json)]));
+  },
+  "rgw user metadata get": (call) => {
+    const uid = String(call.command["key"]);
+    const user = call.data.users.get(uid);
+    if (user === undefined) throw refusal(call, 404, "NoSuchKey");
+    const policies = call.data.userPolicies?.[uid];
+    const attrs = policies ? [{ key: policyAttribute, val: encodePolicies(policies) }] : [];
+    return { key: `user:${uid}`, data: { ...user, attrs } };
   },
   "iam user policy set": (call) => {
     const { command, data } = call;

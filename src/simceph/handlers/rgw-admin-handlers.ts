@@ -1,4 +1,5 @@
 import type { RgwRealm, RgwZone, RgwZoneGroup } from "../../operator/ceph/commands/rgw.ts";
+import { policiesIn, type UserMetadata } from "../../operator/ceph/gateway/user-metadata.ts";
 import type { RgwUser } from "../../operator/ceph/gateway/users.ts";
 import {
   bucketObjects,
@@ -93,6 +94,14 @@ export const rgwAdminHandlers: Readonly<SimHandlers> = adminHandlers({
       ...user,
       keys: keys.sort((a, b) => (a.access_key < b.access_key ? -1 : 1)),
     });
+  },
+  "metadata put": (call) => {
+    const metadata = JSON.parse(call.input) as UserMetadata & { readonly data: RgwUser };
+    const { attrs: _attrs, ...user } = metadata.data;
+    const data = dataOf(call);
+    data.userPolicies = { ...data.userPolicies, [user.user_id]: policiesIn(metadata) };
+    storeUser(call, user);
+    return "";
   },
   "caps add": (call) => storeUser(call, withCaps(call, userIn(call))),
 });

@@ -33,10 +33,19 @@ export const claimOf = (
 export async function createScene({ ceph, gateway }: RgwAlone) {
   const scene = await createStoreScene(undefined, (simulated) => ({
     ...simulated,
-    command: (command, options) =>
-      options?.gateway === undefined
+    command: (command, options) => {
+      if (command.prefix === "radosgw-admin metadata put") {
+        const inSite = {
+          "rgw-realm": site.realm,
+          "rgw-zonegroup": site.zonegroup,
+          "rgw-zone": site.zone,
+        };
+        return ceph.command({ ...command, ...inSite }, options);
+      }
+      return options?.gateway === undefined
         ? simulated.command(command, options)
-        : ceph.command(command, { ...options, gateway: { ...options.gateway, url: gateway.url } }),
+        : ceph.command(command, { ...options, gateway: { ...options.gateway, url: gateway.url } });
+    },
   }));
   const data = { accessKey: btoa(gateway.keys.accessKey), secretKey: btoa(gateway.keys.secretKey) };
   await scene.kube.mergePatch(Secret, keyOf("rook-ceph-rgw-my-store-admin-ops"), { data });

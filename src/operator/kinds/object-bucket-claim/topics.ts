@@ -4,6 +4,7 @@ import {
   joinedZoneOf,
   nameOf,
   names,
+  ownSiteOf,
   servesApi,
 } from "../../api/ceph-object-store/ceph-object-store.ts";
 import type { Ceph } from "../../ceph/ceph.ts";
@@ -17,7 +18,7 @@ import { done, doneFor, notYet, recheck } from "../../reconciler/pass/outcome.ts
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
 import type { ReachedStore } from "../../rgw/in-store.ts";
-import { ensureTopicPolicy } from "../../rgw/topic-policy.ts";
+import { ensureTopicPolicy, ensureTopicPolicyOfLongId } from "../../rgw/topic-policy.ts";
 import { asUser } from "./bucket.ts";
 import { explainClaim } from "./explain.ts";
 import type { Source } from "./source.ts";
@@ -35,13 +36,22 @@ export async function restrictTopics(
   { store, gateway, source }: ReachedStore & { readonly source: Source },
   user: RgwUser,
 ): Promise<StepResult<never, never>> {
-  if (!canRestrict(world, store) || user.user_id.length > longestIamUid) return { outcome: done };
+  if (!canRestrict(world, store)) return { outcome: done };
   const owner = asUser(gateway, user);
   if (owner === undefined) return { outcome: notYet };
   const { namespace } = world;
   const own = { store: source.store, bucket: source.bucket, user: user.user_id, namespace, owner };
+  const mayCreate = () => haveAllUpgraded(act.ceph);
   try {
-    await ensureTopicPolicy(act, gateway, own, () => haveAllUpgraded(act.ceph));
+    // Rook and earlier releases have generated such ids
+    if (own.user.length > longestIamUid)
+      await ensureTopicPolicyOfLongId(
+        act,
+        gateway,
+        { uid: own.user, site: ownSiteOf(store) },
+        mayCreate,
+      );
+    else await ensureTopicPolicy(act, gateway, own, mayCreate);
     return { outcome: done };
   } catch (error) {
     if (!isClientError(error)) throw error;

@@ -102,6 +102,15 @@ export const mutants = [
     named: "long name",
   },
   {
+    name: "topics-open-to-long-ids",
+    what: "a user that Rook or an earlier release has given a long id can create topics",
+    file: "src/operator/rgw/topic-policy.ts",
+    find: "hasPolicy ||",
+    put: "true ||",
+    test: tests.topics,
+    named: "with a long id",
+  },
+  {
     name: "topics-open-until-the-policy",
     what: "a new claim gets its keys before its policy",
     file: "src/operator/kinds/object-bucket-claim/reconcile.ts",

@@ -124,6 +124,7 @@ function runIn(
     {
       kube: noted,
       exec: () => Promise.reject(new Error("the command has begun to read the nodes")),
+      connector: world.ceph,
       clock: { ...clock, sleep: (ms) => operator().then(() => clock.advance(ms)) },
       say: (line) => void said.push(line),
       confirm,

@@ -200,6 +200,7 @@ export async function createRecoveryScene(
     };
     const tools = {
       exec,
+      connector: world.ceph,
       clock: clockOfCommand(world, hasOperator),
       say: (line: string) => void said.push(line),
       confirm,

@@ -19,6 +19,7 @@ test.each<[string, (tools: RecoveryTools) => Promise<unknown>]>([
     kube: world.kube,
     clock: world.clock,
     exec,
+    connector: world.ceph,
     say: () => {},
     confirm: async () => true,
   };

@@ -6,6 +6,7 @@ import {
   type Pod,
   type Stored,
 } from "../../../library/kube/index.ts";
+import type { CephConnector } from "../../../operator/ceph/ceph.ts";
 import type { Backup } from "../../backups/format.ts";
 import { SettingsError } from "../../frame/read-flags.ts";
 import { poll } from "../../waiting/poll.ts";
@@ -56,6 +57,7 @@ export interface RecoveryOptions {
 export interface RecoveryTools {
   readonly kube: Kube;
   readonly exec: PodExec;
+  readonly connector: Pick<CephConnector, "connect">;
   readonly clock: Clock;
   readonly say: (line: string) => void;
   /** Asks whether to go on. */

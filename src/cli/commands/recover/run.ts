@@ -95,12 +95,12 @@ export async function runRecover(
         void stdout.write(
           `${printable(line.replaceAll(/jackdaw(?= recover| status)/g, () => program))}\n`,
         );
-      const tools = { kube, clock, say };
+      const tools = { kube, connector, clock, say };
       const exec = createPodExec(credentials);
       const outcome = await recover({ ...tools, exec, confirm }, options);
       if (outcome === "declined") return 1;
       if (outcome === "unchanged" || outcome === "cancelled") return 0;
-      return watchStart({ ...tools, connector }, outcome, timeoutMs);
+      return watchStart(tools, outcome, timeoutMs);
     },
   );
 }

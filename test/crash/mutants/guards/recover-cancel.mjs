@@ -58,6 +58,11 @@ export const mutants = [
     ],
     ["keeps-foreground", "in the foreground", '["foregroundDeletion", "orphan"]', "[]"],
   ]),
+  ...of("cancel/hand-over.ts", [
+    ["takes-borrowed-user", "only borrowed", "hasMark(user, ownerMark(deleted))", "true"],
+    ["takes-borrowed-claim", "only borrowed", "isOwnUser(claim, bound, user)", "true"],
+    ["leaves-user-read-only", "can write again", "if (mayBePurged) return", "if (false) return"],
+  ]),
   ...of("cancel/record.ts", [
     ["shows-keys", "but no key", "[Secret.kind, CephBucketTopic.kind]", "[CephBucketTopic.kind]"],
     ["ends-recovery", "unfinished recovery", "if (keepsPause) await", "if (false) await"],

@@ -32,6 +32,7 @@ import { CephFilesystem } from "../../../../operator/api/ceph-filesystem/ceph-fi
 import { CephObjectStoreUser } from "../../../../operator/api/ceph-object-store-user/ceph-object-store-user.ts";
 import { ObjectBucket } from "../../../../operator/api/object-bucket-claim/object-bucket-claim.ts";
 import type { ManagedObject } from "../../../../operator/reconciler/kind-definition.ts";
+import { markIn } from "../../../../operator/rgw/owner-mark.ts";
 
 const ofCeph = [cluster, pool, filesystem, store];
 const identity: Target = [Secret, "rook-ceph-mon"];
@@ -267,6 +268,128 @@ describe("an object returns", () => {
     expect(await scene.world.conditionOf(CephObjectStoreUser, "ann", "Ready")).toMatchObject({
       status: "True",
     });
+  });
+});
+
+describe("an object owns its RGW user again", () => {
+  const ann: Target = [CephObjectStoreUser, "ann"];
+  const secretOfAnn = keyOf("rook-ceph-object-user-my-store-ann");
+  const markOf = (user: { placement_tags?: readonly string[] } | undefined) =>
+    markIn(user?.placement_tags);
+
+  async function withAnn() {
+    const scene = await createDeletionScene();
+    const user = objectOf(CephObjectStoreUser, "ann", { store: "my-store" });
+    await scene.kube.create(CephObjectStoreUser, user);
+    await scene.world.settle();
+    return scene;
+  }
+
+  /** Expects that deleting the user and the claim ends their keys. */
+  async function expectKeysToEnd({ world, remove }: DeletionScene) {
+    await world.settle();
+    const uids = [secretOfAnn, keyOf("apps/photos")].map(
+      (key) => holderOf(world.sim, key)?.user_id,
+    );
+    const keys = () => uids.map((uid) => dataOf(world.sim).users.get(uid ?? "")?.keys.length ?? 0);
+    expect(keys()).toEqual([1, 1]);
+    await remove([ann, claim]);
+    await world.settle();
+    expect(keys()).toEqual([0, 0]);
+  }
+
+  test("so that a new quota takes effect", async () => {
+    const scene = await withAnn();
+    await scene.remove([ann]);
+
+    await scene.run();
+    const spec = { quotas: { maxObjects: 7 } };
+    await scene.kube.mergePatch(CephObjectStoreUser, keyOf("ann"), { spec });
+    await scene.world.settle();
+
+    expect(holderOf(scene.world.sim, secretOfAnn)?.user_quota.max_objects).toBe(7);
+  });
+
+  test("so that a deletion ends its keys, also if the command was interrupted", async () => {
+    const scene = await withAnn();
+    await scene.remove([ann, claim]);
+    const afterWrite = (write: string) => {
+      if (write === "create ObjectBucketClaim photos") throw new Error("killed");
+    };
+
+    await expect(scene.run({ afterWrite })).rejects.toThrow("killed");
+    expect(await scene.run()).toBe("cancelled");
+
+    await expectKeysToEnd(scene);
+  });
+
+  test("if the RGWs run only after the pause", async () => {
+    const scene = await withAnn();
+    const rgws = await scene.kube.list(Deployment, { labels: { app: "rook-ceph-rgw" } });
+    for (const { metadata } of rgws) await scene.kube.delete(Deployment, keyOf(metadata.name));
+    await scene.world.clock.advance(60_000);
+    await scene.remove([ann, claim]);
+
+    expect(await scene.run()).toBe("cancelled");
+
+    expect(scene.said).toContainEqual(expect.stringMatching(/^Waiting to give the S3 users back/));
+    await expectKeysToEnd(scene);
+  });
+
+  test("if the purge of its bucket was about to begin", async () => {
+    const scene = await withAnn();
+    await scene.kube.mergePatch(claim[0], keyOf("apps/photos"), forced);
+    await scene.remove([claim]);
+    await scene.world.reconcileOthers();
+    await scene.remove([ann]);
+
+    await scene.run();
+
+    await expectKeysToEnd(scene);
+  });
+
+  test("unless the deleted object had only borrowed the user", async () => {
+    const scene = await withAnn();
+    // a restore creates the objects with new UIDs
+    for (const [kind, path] of [ann, claim]) {
+      const original = await scene.kube.mergePatch(kind, keyOf(path), {
+        metadata: { finalizers: null },
+      });
+      await scene.kube.delete(kind, keyOf(path), { propagationPolicy: "Orphan" });
+      await scene.world.clock.advance(5000);
+      await scene.kube.create(kind, { ...original, metadata: keyOf(path) });
+    }
+    await scene.world.settle();
+    const marks = () => [...dataOf(scene.world.sim).users.values()].map(markOf);
+    const before = marks();
+    await scene.kube.mergePatch(CephObjectStoreUser, keyOf("ann"), {
+      metadata: { finalizers: ["example.com/hold"] },
+    });
+    await scene.remove([ann, claim]);
+
+    await scene.run();
+
+    expect(scene.said).toContain("  CephObjectStoreUser rook-ceph/ann");
+    expect(scene.said).toContain("  ObjectBucketClaim apps/photos");
+    expect(marks()).toEqual(before);
+  });
+
+  test("or the command says that it does not, and how to repair that", async () => {
+    const scene = await withAnn();
+    await scene.kube.delete(Secret, keyOf("rook-ceph-rgw-my-store-admin-ops"));
+    await scene.remove([ann]);
+    const operator = async () => {
+      if ((await scene.get(sign)) === undefined) return;
+      await scene.world.reconcile(keyOf("rook-ceph"));
+      await scene.world.reconcileOthers();
+    };
+
+    await expect(scene.run({ operator })).rejects.toThrow("not every object has its S3 user back");
+    expect(scene.said.slice(-2)).toEqual([
+      expect.stringContaining("docs/s3/users.md#make-a-restored-object-the-owner"),
+      "  CephObjectStoreUser rook-ceph/ann: CephObjectStore rook-ceph/my-store is not ready yet",
+    ]);
+    expect(await scene.get(sign)).toBeUndefined();
   });
 });
 

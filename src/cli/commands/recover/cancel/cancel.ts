@@ -21,11 +21,15 @@ import {
   explainDeletedAgain,
   explainEnd,
   explainObstacle,
+  explainOpenHandOvers,
   explainPlan,
   explainTooLate,
   recoveryRemains,
+  sayAwaitingHandOvers,
   unfinished,
+  usersRemain,
 } from "./explain.ts";
+import { awaitHandOvers, handOverUsers, type OpenHandOver } from "./hand-over.ts";
 import { kindOf } from "./kinds.ts";
 import { absentOf, hasLostMons, observeLinks, observePending } from "./observe.ts";
 import { forget, isOfCancellation, ofCancellation, save } from "./record.ts";
@@ -59,7 +63,7 @@ export async function cancelDeletion(
   if (!(await tools.confirm())) return "declined";
 
   const sign = await pause(tools, { namespace }, ofCancellation);
-  await cancelPaused(tools, namespace, sign).catch((error: unknown) => {
+  const open = await cancelPaused(tools, namespace, sign).catch((error: unknown) => {
     say(unfinished);
     throw error;
   });
@@ -67,8 +71,11 @@ export async function cancelDeletion(
   const need = isOfCancellation(sign) ? await furtherNeed(tools, options) : "pause";
   await forget(kube, namespace, { keepsPause: need === "pause" });
   await rook?.start();
+  const left = need === undefined ? await finishHandOvers(tools, open) : open;
+  for (const line of explainOpenHandOvers(left)) say(line);
   if (missed.length > 0) throw new RecoveryError(explainTooLate(missed));
   if (need !== undefined) throw new RecoveryError(recoveryRemains);
+  if (left.length > 0) throw new RecoveryError(usersRemain);
   for (const line of explainEnd(namespace)) say(line);
   return "cancelled";
 }
@@ -84,16 +91,27 @@ async function observeCancellable(
   return pending;
 }
 
+/** The RGWs that a deletion has stopped start only after the pause. */
+async function finishHandOvers(
+  tools: RecoveryTools,
+  open: readonly OpenHandOver[],
+): Promise<readonly OpenHandOver[]> {
+  if (open.length === 0) return open;
+  tools.say(sayAwaitingHandOvers(open));
+  return awaitHandOvers(tools, open);
+}
+
+/** Resolves to the objects that could not get their RGW users during the pause. */
 async function cancelPaused(
   tools: RecoveryTools,
   namespace: string,
   sign: Stored<ConfigMap>,
-): Promise<void> {
+): Promise<OpenHandOver[]> {
   const { kube, say, rook } = tools;
   if (rook === undefined) await awaitPasses(tools, namespace, sign);
   // the operator may have begun a clean-up while the user was asked
   const paused = await observeCancellable(tools, namespace);
-  if (paused === undefined) return;
+  if (paused === undefined) return [];
   await dropPermissions(kube, [...new Set([...paused.own, ...paused.deleted])]);
 
   const pending = (await observeCancellable(tools, namespace)) ?? paused;
@@ -111,10 +129,13 @@ async function cancelPaused(
     say(`Creating ${idOf(object)} again …`);
     await replace(kube, object);
   }
+  // Rook finds users by their names, and sets no marks
+  const open = rook === undefined ? await handOverUsers(tools, objects) : [];
   const [again] = await absentOf(kube, objects);
   if (again !== undefined) throw new RecoveryError(explainDeletedAgain(again));
   say("Attaching what the objects own …");
   await attach(kube, links);
+  return open;
 }
 
 /**

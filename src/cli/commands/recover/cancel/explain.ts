@@ -2,7 +2,6 @@
 
 import type { KubeObject } from "../../../../library/kube/index.ts";
 import { CephObjectStoreAccount } from "../../../../operator/api/ceph-object-store-account/ceph-object-store-account.ts";
-import { CephObjectStoreUser } from "../../../../operator/api/ceph-object-store-user/ceph-object-store-user.ts";
 import {
   ObjectBucketClaim,
   objectBucketNameOf,
@@ -10,8 +9,10 @@ import {
 import { command, sayCommand } from "../../../../operator/daemons/trouble/advice.ts";
 import { plural, sayObjects } from "../../../../operator/text.ts";
 import { idOf, type Obstacle, objectsOf, type Pending, permissionsOf } from "./decide.ts";
+import type { OpenHandOver } from "./hand-over.ts";
 
 const page = "docs/recover/cancel-a-deletion.md";
+const ownerSteps = "docs/s3/users.md#make-a-restored-object-the-owner";
 
 /** Why the command refuses, and what the user can do instead. */
 export function explainObstacle(obstacle: Obstacle): string {
@@ -42,8 +43,7 @@ export function explainPlan(pending: Pending): string[] {
     ),
     has(ObjectBucketClaim) &&
       "The bucket claims keep their buckets and keys, and get the reclaim policy Retain.",
-    has(ObjectBucketClaim, CephObjectStoreUser, CephObjectStoreAccount) &&
-      "S3 users and accounts return as after a restore; see docs/s3/users.md#which-object-owns-a-user-after-a-restore.",
+    has(CephObjectStoreAccount) && `S3 accounts return as after a restore; see ${ownerSteps}.`,
     ...leftOut.map(explainLeftOut),
   ];
   return lines.filter((line) => line !== false);
@@ -76,6 +76,22 @@ export const unfinished = `The cancellation is not finished, and the operator re
 /** For a cluster that needs more than the cancellation. */
 export const recoveryRemains =
   "the deletion is cancelled, but the cluster may still need a recovery; run the command again";
+
+/** For the wait after the pause. */
+export const sayAwaitingHandOvers = (open: readonly OpenHandOver[]): string =>
+  `Waiting to give the S3 users back to ${sayObjects(open.map(({ deleted }) => idOf(deleted)))} …`;
+
+/** The objects whose RGW users the command could not hand over; no line if there are none. */
+export function explainOpenHandOvers(open: readonly OpenHandOver[]): string[] {
+  if (open.length === 0) return [];
+  return [
+    `These objects may not own their S3 users, so new quotas have no effect, and a deletion does not end their keys. Once their store works, follow ${ownerSteps}.`,
+    ...open.map(({ deleted, why }) => `  ${idOf(deleted)}: ${why}`),
+  ];
+}
+
+/** For a run that has left such objects. */
+export const usersRemain = "the deletion is cancelled, but not every object has its S3 user back";
 
 /** The last words of a run that has succeeded. */
 export const explainEnd = (namespace: string): string[] => [

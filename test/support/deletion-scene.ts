@@ -1,5 +1,5 @@
 import { recover } from "../../src/cli/commands/recover/recover.ts";
-import type { RecoveryOptions } from "../../src/cli/commands/recover/recovery.ts";
+import type { RecoveryOptions, RecoveryTools } from "../../src/cli/commands/recover/recovery.ts";
 import { type Kind, type Kube, Lease } from "../../src/library/kube/index.ts";
 import { CephBlockPool } from "../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephCluster } from "../../src/operator/api/ceph-cluster/ceph-cluster.ts";
@@ -44,8 +44,9 @@ async function withData(): Promise<TestWorldState> {
 }
 
 /** How a test runs `jackdaw recover`. */
-export interface Running extends Partial<RecoveryOptions> {
-  readonly confirm?: () => Promise<boolean>;
+export interface Running
+  extends Partial<RecoveryOptions>,
+    Partial<Pick<RecoveryTools, "confirm" | "asksToCancel" | "connector">> {
   /** Called after each write, with the number of this run's writes. If it throws, the run dies. */
   readonly afterWrite?: (write: string, count: number) => unknown;
   /** What the operator does while the command waits; by default a pass over each object. */
@@ -95,6 +96,8 @@ function runIn(
   { said, writes }: { readonly said: string[]; readonly writes: string[] },
   {
     confirm = async () => true,
+    asksToCancel,
+    connector = world.ceph,
     afterWrite,
     operator = () => world.reconcile(keyOf("rook-ceph")).then(() => world.reconcileOthers()),
     kube = { ...world.kube, ...world.kube.writesAs("jackdaw-recover") },
@@ -124,10 +127,11 @@ function runIn(
     {
       kube: noted,
       exec: () => Promise.reject(new Error("the command has begun to read the nodes")),
-      connector: world.ceph,
+      connector,
       clock: { ...clock, sleep: (ms) => operator().then(() => clock.advance(ms)) },
       say: (line) => void said.push(line),
       confirm,
+      asksToCancel,
     },
     { namespace: "rook-ceph", without: [], mayRebuild: false, isDryRun: false, ...options },
   );

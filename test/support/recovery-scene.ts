@@ -88,6 +88,7 @@ export interface RecoveryScene {
     how?: Partial<RecoveryOptions> & {
       killAfter?: number;
       confirm?: () => Promise<boolean>;
+      asksToCancel?: () => Promise<boolean>;
       hasOperator?: boolean;
     },
   ) => Promise<boolean>;
@@ -165,6 +166,7 @@ export async function createRecoveryScene(
   const run: RecoveryScene["run"] = ({
     killAfter = Infinity,
     confirm = async () => true,
+    asksToCancel,
     hasOperator = true,
     ...options
   } = {}) => {
@@ -204,6 +206,7 @@ export async function createRecoveryScene(
       clock: clockOfCommand(world, hasOperator),
       say: (line: string) => void said.push(line),
       confirm,
+      asksToCancel,
     };
     return recover(
       { ...tools, kube: notingWrites(world.kube, noting) },

@@ -161,11 +161,16 @@ export function confirmationFor(
     throw new SettingsError(
       "the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes",
     );
-  return async () => {
-    if (flags.yes) return true;
-    const terminal = createInterface({ input: io.stdin, output: io.stdout });
-    const answer = await terminal.question('Type "yes" to go on: ').catch(() => "");
-    terminal.close();
-    return answer.trim() === "yes";
-  };
+  return async () => flags.yes || (await ask(io, 'Type "yes" to go on: ')) === "yes";
+}
+
+/** The user's answer, without surrounding spaces; empty if the input has ended. */
+export async function ask(
+  io: Pick<NodeJS.Process, "stdin" | "stdout">,
+  question: string,
+): Promise<string> {
+  const terminal = createInterface({ input: io.stdin, output: io.stdout });
+  const answer = await terminal.question(question).catch(() => "");
+  terminal.close();
+  return answer.trim();
 }

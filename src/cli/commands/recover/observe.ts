@@ -99,6 +99,14 @@ async function passphrasesOfClaims(
   );
 }
 
+/** Why the command cannot recover the mons of such a cluster; undefined if it can. */
+export function whyUnsupported(cluster: CephCluster): string | undefined {
+  const { mon } = withDefaults(cluster.spec);
+  if (isExternal(cluster)) return "is external";
+  if (mon.stretch !== undefined) return "is a stretch cluster";
+  return mon.externalIds.length > 0 ? "has external mons" : undefined;
+}
+
 /**
  * Reads where the recovery takes place.
  *
@@ -118,11 +126,7 @@ export async function siteOf(
     throw new RecoveryError(
       `somebody has just deleted CephCluster ${name}; delete nothing else, suspend GitOps, and run the command again to cancel the deletion`,
     );
-  const unsupported = [
-    isExternal(cluster) && "is external",
-    spec.mon.stretch !== undefined && "is a stretch cluster",
-    spec.mon.externalIds.length > 0 && "has external mons",
-  ].find((why) => why !== false);
+  const unsupported = whyUnsupported(cluster);
   if (unsupported !== undefined || !image)
     throw new RecoveryError(
       `CephCluster ${name} ${unsupported ?? "has no cephVersion.image"}; this command cannot recover such a cluster`,

@@ -62,6 +62,11 @@ export interface RecoveryTools {
   readonly say: (line: string) => void;
   /** Asks whether to go on. */
   readonly confirm: () => Promise<boolean>;
+  /**
+   * Asks whether to cancel deletions before the mons are repaired. Undefined if nobody can be
+   * asked, as with `--yes`: agreeing to a recovery is no wish to undo a deletion.
+   */
+  readonly asksToCancel?: (() => Promise<boolean>) | undefined;
   /** Undefined if the cluster's operator is Jackdaw's. */
   readonly rook?: Rook | undefined;
 }

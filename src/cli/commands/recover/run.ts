@@ -6,7 +6,7 @@ import { refuseSimulatedNodes } from "../../cluster/simulated-nodes.ts";
 import type { Io } from "../../frame/command.ts";
 import { printable } from "../../frame/printable.ts";
 import { readTimeout, SettingsError, type Switches, type Texts } from "../../frame/read-flags.ts";
-import { confirmationFor } from "../../frame/terminal.ts";
+import { ask, confirmationFor } from "../../frame/terminal.ts";
 import { namespaceOf } from "../../settings/settings.ts";
 import { recover } from "./recover.ts";
 import type { RecoveryOptions } from "./recovery.ts";
@@ -18,6 +18,10 @@ type Given = Texts<
   Switches<"rebuild" | "without-backup" | "dry-run" | "yes"> &
   Partial<Record<"first-pool" | "fs-id" | "one-rank", readonly string[]>> &
   Partial<Texts<"timeout">>;
+
+/** Its answer is not "yes", which a user who wants the recovery would type without reading. */
+const cancelQuestion =
+  'Press Enter to continue with the mons, or type "cancel" if a deletion was a mistake: ';
 
 /** The command line of `jackdaw recover`. */
 export interface RecoveryFlags extends RecoveryOptions {
@@ -86,6 +90,9 @@ export async function runRecover(
   const timeoutMs = readTimeout(given.timeout ?? "10m");
   const options = readRecoveryFlags(given, await backupIn(given));
   const confirm = confirmationFor(given, { stdin, stdout });
+  const asksToCancel = given.yes
+    ? undefined
+    : async () => (await ask({ stdin, stdout }, cancelQuestion)) === "cancel";
   return withKubernetes(
     options,
     { env, agent: "jackdaw-recover" },
@@ -97,7 +104,7 @@ export async function runRecover(
         );
       const tools = { kube, connector, clock, say };
       const exec = createPodExec(credentials);
-      const outcome = await recover({ ...tools, exec, confirm }, options);
+      const outcome = await recover({ ...tools, exec, confirm, asksToCancel }, options);
       if (outcome === "declined") return 1;
       if (outcome === "unchanged" || outcome === "cancelled") return 0;
       return watchStart(tools, outcome, timeoutMs);

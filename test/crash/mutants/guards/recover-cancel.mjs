@@ -63,6 +63,21 @@ export const mutants = [
     ["takes-borrowed-claim", "only borrowed", "isOwnUser(claim, bound, user)", "true"],
     ["leaves-user-read-only", "can write again", "if (mayBePurged) return", "if (false) return"],
   ]),
+  ...inFile(`${folder}/cancel/order.ts`, `${folder}/cancel/order.test.ts`, [
+    [
+      "recover-undoes-meant-deletions",
+      "one run repairs the mons",
+      " || !(await hasQuorum(tools, namespace))",
+      "",
+    ],
+    ["recover-resumed-undoes-deletions", "unfinished recovery", "sign !== undefined || ", ""],
+    [
+      "recover-repairs-a-deleted-cluster",
+      "still brought back first",
+      "neededKinds.includes(kind)",
+      "false",
+    ],
+  ]),
   ...of("cancel/record.ts", [
     ["shows-keys", "but no key", "[Secret.kind, CephBucketTopic.kind]", "[CephBucketTopic.kind]"],
     ["ends-recovery", "unfinished recovery", "if (keepsPause) await", "if (false) await"],

@@ -551,7 +551,9 @@ describe("the command reports no success", () => {
     await scene.kube.mergePatch(Deployment, keyOf("rook-ceph-mon-a"), { spec: { replicas: 0 } });
     await scene.world.clock.advance(60_000);
 
-    await expect(scene.run()).rejects.toThrow("may still need a recovery; run the command again");
+    await expect(scene.run({ asksToCancel: async () => true })).rejects.toThrow(
+      "may still need a recovery; run the command again",
+    );
     expect((await scene.get(pool))?.metadata.deletionTimestamp).toBeUndefined();
   });
 
@@ -560,7 +562,9 @@ describe("the command reports no success", () => {
     await putToSleep(scene.world, "rook-ceph-mon-a");
     await scene.world.clock.advance(60_000);
 
-    await expect(scene.run()).rejects.toThrow("may still need a recovery; run the command again");
+    await expect(scene.run({ asksToCancel: async () => true })).rejects.toThrow(
+      "may still need a recovery; run the command again",
+    );
   });
 
   test("without the cluster's Secret, and lets the operator form no new cluster", async () => {

@@ -49,6 +49,14 @@ export function explainPlan(pending: Pending): string[] {
   return lines.filter((line) => line !== false);
 }
 
+/** For a run that looks at the mons before it offers a cancellation. */
+export function explainContinuingDeletions({ deleted }: Pending): string[] {
+  return [
+    "The cluster may need a recovery, so the command looks at the mons first. These objects are being deleted, and their deletions continue once the mons have a quorum:",
+    ...deleted.map((object) => `  ${idOf(object)}`),
+  ];
+}
+
 const retain = '{"spec":{"reclaimPolicy":"Retain"}}';
 
 function explainLeftOut(object: KubeObject): string {

@@ -148,20 +148,31 @@ function flushed(stream: NodeJS.WriteStream): Promise<unknown> {
   return new Promise((resolve) => void stream.write("", resolve));
 }
 
-/** Standard output, whose reader may stop early. Any other failure ends the process. */
+/** Standard output, whose reader may stop early. Any other failure ends the command. */
 function watchedOutput(): NodeJS.WriteStream {
   return process.stdout.off("error", unlessReaderLeft).on("error", unlessReaderLeft);
 }
 
+/** Whether the command ends by itself when its output fails, so that it can clean up first. */
+let stopsWhenUnread = false;
+let isOutputIncomplete = false;
+
 function unlessReaderLeft({ code }: NodeJS.ErrnoException): void {
-  if (code === "EPIPE") return;
+  if (code === "EPIPE" || isOutputIncomplete) return;
+  isOutputIncomplete = true;
   process.stderr.write(`jackdaw: cannot write the output (${code}); it is incomplete\n`);
-  process.exit(1);
+  if (stopsWhenUnread) process.exitCode = 1;
+  else process.exit(1);
 }
 
 function untilStopped(also?: "unread", repeatMs?: number): AbortSignal {
   const stop = new AbortController();
-  if (also === "unread") watchedOutput().once("error", (error) => stop.abort(error));
+  if (also === "unread") {
+    stopsWhenUnread = true;
+    watchedOutput().once("error", (error) => stop.abort(error));
+    // after a terminal has closed, each write to standard error fails too
+    process.stderr.on("error", () => {});
+  }
   abortOnSignals(process, stop, repeatMs);
   return stop.signal;
 }
@@ -207,7 +218,7 @@ main(process.argv.slice(2))
   .then(
     (code) => {
       // exit at once after a failure: a pass that ignores its abort signal could still be running
-      if (code === 1) process.exit(1);
+      if (code === 1 || isOutputIncomplete) process.exit(1);
       process.exitCode = code;
     },
     (error: unknown) => {

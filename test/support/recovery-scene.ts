@@ -88,6 +88,7 @@ export interface RecoveryScene {
     how?: Partial<RecoveryOptions> & {
       killAfter?: number;
       confirm?: () => Promise<boolean>;
+      signal?: AbortSignal;
       asksToCancel?: () => Promise<boolean>;
       hasOperator?: boolean;
     },
@@ -167,6 +168,7 @@ export async function createRecoveryScene(
     killAfter = Infinity,
     confirm = async () => true,
     asksToCancel,
+    signal,
     hasOperator = true,
     ...options
   } = {}) => {
@@ -207,6 +209,7 @@ export async function createRecoveryScene(
       say: (line: string) => void said.push(line),
       confirm,
       asksToCancel,
+      ...(signal && { signal }),
     };
     return recover(
       { ...tools, kube: notingWrites(world.kube, noting) },

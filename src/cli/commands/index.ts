@@ -482,7 +482,7 @@ export const commands = {
     group: "Repair",
     summary: "bring back a cluster after a disaster",
     details:
-      "It cancels a pending deletion of a cluster or of its objects. It also restores a Ceph cluster that has lost its Kubernetes cluster, its quorum, its Secret or its mon stores. It asks before it changes anything. It exits with code 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
+      "It cancels a pending deletion of a cluster or of its objects. It also restores a Ceph cluster that has lost its Kubernetes cluster, its quorum, its Secret or its mon stores, and then undoes no deletion unless you ask for that. It asks before it changes anything. It exits with code 2 if the mons are back, but something keeps other daemons from starting. See docs/recover/README.md.",
     flags: {
       ...namespaceFlag("the namespace of the CephCluster; default: rook-ceph"),
       fsid: {

@@ -10,9 +10,9 @@ export interface Io extends Pick<NodeJS.Process, "env" | "stdin" | "stdout" | "s
    */
   readonly print: (text: string) => number;
   /**
-   * Returns a signal that aborts on SIGINT and SIGTERM, which from then on no longer end the
-   * process. With `unread`, it also aborts once standard output has lost its reader. A second
-   * signal ends the process, unless it comes within `repeatMs`.
+   * Returns a signal that aborts on SIGINT, SIGTERM, SIGHUP and the like, which from then on no
+   * longer end the process. With `unread`, it also aborts once standard output takes no more, and no
+   * failed write ends the process. A second signal ends it, unless it comes within `repeatMs`.
    */
   readonly untilStopped: (also?: "unread", repeatMs?: number) => AbortSignal;
 }

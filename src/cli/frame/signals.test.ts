@@ -4,6 +4,16 @@ import { abortOnSignals } from "./signals.ts";
 
 afterEach(() => void jest.useRealTimers());
 
+test.each(["SIGTERM", "SIGHUP", "SIGQUIT", "SIGALRM"])("%s lets a command clean up", (name) => {
+  const signals = new EventEmitter();
+  const stop = new AbortController();
+  abortOnSignals(signals, stop);
+
+  signals.emit(name);
+
+  expect(stop.signal.reason).toEqual(new Error(`got ${name}`));
+});
+
 // a signal that has no listener ends the process
 test.each([
   ["at once", undefined, false],

@@ -156,21 +156,23 @@ export function sayMs(ms: number): string {
 export function confirmationFor(
   flags: Switches<"dry-run" | "yes">,
   io: Pick<NodeJS.Process, "stdin" | "stdout">,
+  signal?: AbortSignal,
 ): () => Promise<boolean> {
   if (!flags.yes && !flags["dry-run"] && !io.stdin.isTTY)
     throw new SettingsError(
       "the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes",
     );
-  return async () => flags.yes || (await ask(io, 'Type "yes" to go on: ')) === "yes";
+  return async () => flags.yes || (await ask(io, 'Type "yes" to go on: ', signal)) === "yes";
 }
 
-/** The user's answer, without surrounding spaces; empty if the input has ended. */
+/** The user's answer, without surrounding spaces; empty if the input ends, or `signal` aborts. */
 export async function ask(
   io: Pick<NodeJS.Process, "stdin" | "stdout">,
   question: string,
+  signal?: AbortSignal,
 ): Promise<string> {
   const terminal = createInterface({ input: io.stdin, output: io.stdout });
-  const answer = await terminal.question(question).catch(() => "");
+  const answer = await terminal.question(question, { signal }).catch(() => "");
   terminal.close();
   return answer.trim();
 }

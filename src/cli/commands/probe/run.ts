@@ -14,6 +14,7 @@ import { refuseSimulatedNodes } from "../../cluster/simulated-nodes.ts";
 import type { Io } from "../../frame/command.ts";
 import { formatJson, printable } from "../../frame/printable.ts";
 import { readTimeout, SettingsError, type Switches, type Texts } from "../../frame/read-flags.ts";
+import { doubledSignalMs } from "../../frame/signals.ts";
 import { confirmationFor, screenOf } from "../../frame/terminal.ts";
 import { findRuns } from "./clean-up.ts";
 import { observeSite } from "./observe.ts";
@@ -38,8 +39,6 @@ export type ProbeFlags = Texts<"namespace" | "kubeconfig" | "context" | "output"
 
 /** After a longer wait for the user's answer, the command looks at the cluster again. */
 const freshMs = 60_000;
-/** npx passes a Ctrl-C on, although the terminal has sent it to the command too. */
-const repeatMs = 1000;
 
 function readCount(flag: string, text: string): number {
   if (/^[1-9]\d{0,3}$/.test(text)) return Number(text);
@@ -147,7 +146,7 @@ export async function probeCluster(tools: Tools, session: Session): Promise<numb
   const isStale = tools.clock.now() - proposedAt > freshMs;
   const plan = isStale ? await planAgain(tools, proposed, namespace) : proposed;
 
-  const signal = io.untilStopped("unread", repeatMs);
+  const signal = io.untilStopped("unread", doubledSignalMs);
   signal.addEventListener("abort", () =>
     tools.say("Stopping; if you end the clean-up too, run the command with --clean later"),
   );

@@ -42,8 +42,11 @@ export const appFor = ({ isDryRun }: Pick<RecoveryOptions, "isDryRun">): string 
 export const podName = (app: string, place: string): string =>
   nodeObjectName(app, place.replace("/", "."));
 
-/** Seconds after which the Pods of a killed command end. */
-const lifeSeconds = 12 * 3600;
+/**
+ * Seconds after which the Pods of a killed command end. A recovery waits for its user, and a rebuild
+ * reads all OSDs. A dry run does neither.
+ */
+const lifeSeconds = (app: string): number => (app === dryRun ? 1800 : 12 * 3600);
 
 /**
  * Decrypted views appear only in the node's /dev, and a container that mounts that gets the devices
@@ -95,7 +98,7 @@ function podFor(
           name: container,
           ...imageOf(context, image),
           securityContext: asRoot,
-          command: ["sleep", String(lifeSeconds)],
+          command: ["sleep", String(lifeSeconds(app))],
           env: [{ name: "WANTED", value: JSON.stringify(wanted) }],
           volumeMounts: [
             { name: "data-dir", mountPath: "/data-dir" },

@@ -23,7 +23,7 @@ export interface OnlyRun {
  * @throws RecoveryError while another run renews it
  */
 export async function becomeOnlyRun(
-  { kube, clock, say }: RecoveryTools,
+  { kube, clock, say, signal }: RecoveryTools,
   namespace: string,
 ): Promise<OnlyRun> {
   const key = { namespace, name: names.recovery };
@@ -36,7 +36,7 @@ export async function becomeOnlyRun(
   const former = await kube.get(Lease, key);
   if (former !== undefined) {
     say("Waiting whether an earlier run is still alive …");
-    await clock.sleep(expiryMs);
+    await clock.sleep(expiryMs, signal);
     await kube
       .delete(Lease, key, {
         uid: former.metadata.uid,

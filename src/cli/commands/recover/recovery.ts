@@ -67,6 +67,8 @@ export interface RecoveryTools {
    * asked, as with `--yes`: agreeing to a recovery is no wish to undo a deletion.
    */
   readonly asksToCancel?: (() => Promise<boolean>) | undefined;
+  /** Aborts when the command has to stop. It then only deletes its Pods and its Lease. */
+  readonly signal?: AbortSignal;
   /** Undefined if the cluster's operator is Jackdaw's. */
   readonly rook?: Rook | undefined;
 }
@@ -113,6 +115,18 @@ export function checking(tools: RecoveryTools, check: () => Promise<void>): Reco
       after: (...call) => clock.after(...call),
       sleep: (...call) => clock.sleep(...call).then(checked),
     },
+  };
+}
+
+/** Tools that throw the reason of their signal, also in the middle of a step or of a wait. */
+export function interruptible(tools: RecoveryTools): RecoveryTools {
+  const { signal } = tools;
+  if (signal === undefined) return tools;
+  const checked = checking(tools, async () => signal.throwIfAborted());
+  return {
+    ...checked,
+    exec: (target) => checked.exec(target, { signal }),
+    clock: { ...checked.clock, sleep: (ms) => checked.clock.sleep(ms, signal) },
   };
 }
 

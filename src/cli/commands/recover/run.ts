@@ -1,4 +1,4 @@
-import { createPodExec } from "../../../library/kube/index.ts";
+import { createPodExec, isKubeError } from "../../../library/kube/index.ts";
 import { readBackup } from "../../backups/files.ts";
 import type { Backup } from "../../backups/format.ts";
 import { withKubernetes } from "../../cluster/connect.ts";
@@ -6,10 +6,12 @@ import { refuseSimulatedNodes } from "../../cluster/simulated-nodes.ts";
 import type { Io } from "../../frame/command.ts";
 import { printable } from "../../frame/printable.ts";
 import { readTimeout, SettingsError, type Switches, type Texts } from "../../frame/read-flags.ts";
+import { doubledSignalMs } from "../../frame/signals.ts";
 import { ask, confirmationFor } from "../../frame/terminal.ts";
 import { namespaceOf } from "../../settings/settings.ts";
+import { appFor } from "./node-pods.ts";
 import { recover } from "./recover.ts";
-import type { RecoveryOptions } from "./recovery.ts";
+import { interruptible, type RecoveryOptions } from "./recovery.ts";
 import { watchStart } from "./watch.ts";
 
 type Given = Texts<
@@ -78,21 +80,21 @@ async function backupIn({ from, key }: Given): Promise<Backup | undefined> {
 }
 
 /**
- * Runs `jackdaw recover`. Resolves to the exit code: 1 if the user has declined, and 2 if
- * something keeps the daemons from starting.
+ * Runs `jackdaw recover`. Resolves to the exit code: 1 if the user has declined or has stopped the
+ * command, and 2 if something keeps the daemons from starting.
  *
  * @throws SettingsError, ConfigurationError, KubeError
  */
-export async function runRecover(
-  given: Given,
-  { env, stdin, stdout, program }: Io,
-): Promise<number> {
+export async function runRecover(given: Given, io: Io): Promise<number> {
+  const { env, stdin, stdout, stderr, program } = io;
   const timeoutMs = readTimeout(given.timeout ?? "10m");
   const options = readRecoveryFlags(given, await backupIn(given));
-  const confirm = confirmationFor(given, { stdin, stdout });
+  const signal = io.untilStopped("unread", doubledSignalMs);
+  signal.addEventListener("abort", () => stderr.write(sayStopping(options)));
+  const confirm = confirmationFor(given, { stdin, stdout }, signal);
   const asksToCancel = given.yes
     ? undefined
-    : async () => (await ask({ stdin, stdout }, cancelQuestion)) === "cancel";
+    : async () => (await ask({ stdin, stdout }, cancelQuestion, signal)) === "cancel";
   return withKubernetes(
     options,
     { env, agent: "jackdaw-recover" },
@@ -102,12 +104,25 @@ export async function runRecover(
         void stdout.write(
           `${printable(line.replaceAll(/jackdaw(?= recover| status)/g, () => program))}\n`,
         );
-      const tools = { kube, connector, clock, say };
       const exec = createPodExec(credentials);
-      const outcome = await recover({ ...tools, exec, confirm, asksToCancel }, options);
-      if (outcome === "declined") return 1;
-      if (outcome === "unchanged" || outcome === "cancelled") return 0;
-      return watchStart(tools, outcome, timeoutMs);
+      const tools = { kube, connector, clock, say, exec, confirm, asksToCancel, signal };
+      try {
+        const outcome = await recover(tools, options);
+        if (outcome === "declined") return 1;
+        if (outcome === "unchanged" || outcome === "cancelled") return 0;
+        return await watchStart({ ...interruptible(tools), connector }, outcome, timeoutMs);
+      } catch (error) {
+        // a failure of the clean-up is another error, which the user must see
+        if (error !== signal.reason && !isKubeError(error, "aborted")) throw error;
+        stderr.write("Stopped before the end.\n");
+        return 1;
+      }
     },
   );
+}
+
+/** A second signal ends the process before it has deleted its Pods. */
+function sayStopping(options: RecoveryOptions): string {
+  const pods = `app=${appFor(options)} in namespace ${options.namespace}`;
+  return `Stopping. If you end the clean-up too, delete the Pods with the label ${pods}.\n`;
 }

@@ -68,7 +68,7 @@ test("mons that run but do not answer are looked at before a deletion is undone"
     close: async () => {},
   };
 
-  await expect(scene.run({ connector: { connect: async () => silent } })).rejects.toThrow(
+  await expect(scene.run({ connector: { connect: () => silent } })).rejects.toThrow(
     "the command has begun to read the nodes",
   );
 

@@ -32,7 +32,7 @@ import { subvolumeHandlers } from "./handlers/subvolume-handlers.ts";
 import type { DaemonView } from "./pods/daemon-view.ts";
 import { dueAt } from "./state/due-at.ts";
 import { isWrite } from "./state/is-write.ts";
-import { observe, wasRemoved } from "./state/observe.ts";
+import { observe, storeOf, wasRemoved } from "./state/observe.ts";
 import { gatewayAt, gatewayIds } from "./state/realm-gateways.ts";
 import { addClient } from "./state/sim-clients.ts";
 import { createSimClusters, type SimClusters } from "./state/sim-clusters.ts";
@@ -145,6 +145,8 @@ export interface FakeCeph extends CephConnector {
    * Whether the mon with this store was removed from the monmap of a namespace's newest cluster.
    */
   monWasRemoved(namespace: string, name: string, node: string): boolean;
+  /** Only its store tells a mon that it was removed. Without it, a mon of that name joins again. */
+  loseMonStore(fsid: string, name: string, node: string): void;
   /**
    * The mon's address in the monmap of the cluster with this fsid; undefined if it is not a member.
    */
@@ -305,10 +307,16 @@ export function createFakeCeph(options: FakeCephOptions): FakeCeph {
 }
 
 /** The monmap as a starting mon finds it. */
-const monmapDoors = (clusters: SimClusters): Pick<FakeCeph, "monWasRemoved" | "monAddress"> => ({
+const monmapDoors = (
+  clusters: SimClusters,
+): Pick<FakeCeph, "monWasRemoved" | "loseMonStore" | "monAddress"> => ({
   monWasRemoved: (where, name, node) => {
     const state = clusters.newest(where);
     return state !== undefined && wasRemoved(state, { id: name, nodeName: node });
+  },
+  loseMonStore: (fsid, name, node) => {
+    const state = clusters.all().find((each) => each.fsid === fsid);
+    state?.monStores.delete(storeOf({ id: name, nodeName: node }));
   },
   monAddress: (fsid, name) => {
     const state = clusters.all().find((each) => each.fsid === fsid);
@@ -366,6 +374,7 @@ function ownDoors(
   | "dueAt"
   | "save"
   | "monWasRemoved"
+  | "loseMonStore"
   | "monAddress"
   | "haveQuorumWithout"
   | "osdNew"

@@ -31,6 +31,7 @@ import {
   mgrMetrics,
   passwordSecret,
 } from "../../src/operator/cluster/mgr/build.ts";
+import { storeRemovalJob } from "../../src/operator/cluster/mon/former-stores/build.ts";
 import {
   configSecret,
   endpointsConfigMap,
@@ -240,6 +241,12 @@ export const builtObjects: BuiltObjects = {
     hostname: "node1",
     image: image.image,
   }),
+  "mon-removal-job": built(
+    storeRemovalJob,
+    plain,
+    { hostname: "node1", image: image.image },
+    { fsid: plain.fsid, mons: ["b"], validUntil: 1_800_000_000 },
+  ),
   "mon-release-job": built(storedReleaseJob, plain, plain.fsid, {
     type: "node",
     hostname: "node1",

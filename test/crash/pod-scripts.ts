@@ -14,6 +14,7 @@ export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
       "find_stores",
       "prepare_claim",
       "prepare_osds",
+      "remove_stores",
       "rotate_passphrase",
       "stored_releases",
       "wipe_osd",

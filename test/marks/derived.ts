@@ -156,6 +156,13 @@ export const derived: readonly Mark[] = [
     says: "the node's boot id at the inspection; after a reboot the operator inspects the node again",
   },
   {
+    place: "other",
+    keys: ["rook-ceph-mon-removal-*"],
+    on: "the cluster's namespace, as one finished Job for each node",
+    is: "derived",
+    says: "that the operator has [removed the stores of former mons](../develop/safety.md#the-store-of-a-former-mon) from that node, and of which mons; without the Job, the operator visits the node again",
+  },
+  {
     place: "annotation",
     keys: ["ceph.rook.io/settings-hash"],
     on: "the Pods of RGWs",

@@ -32,6 +32,7 @@ import { ensureKeyrings } from "./keys/step.ts";
 import { ensureModules } from "./mgr/modules.ts";
 import { ensureMonitoring } from "./mgr/services.ts";
 import { ensureMgrs } from "./mgr/step.ts";
+import { removeFormerStores } from "./mon/former-stores/step.ts";
 import { ensureProtocols } from "./mon/network/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
 import type { Observed } from "./observe.ts";
@@ -148,6 +149,12 @@ export async function reconcileCluster(
   await run("exporters", ensureExporters, { daemons, osdsAreDone });
   await run("log collectors", ensureLogCollectors, { daemons, osdsAreDone });
   await run("disruption budgets", ensureBudgets, { mons, areMonsDone: isDone(quorum) });
+
+  // Remove what former mons have left on their nodes
+  await run("former mon stores", removeFormerStores, {
+    fsid: identity?.fsid,
+    plan: plan.found?.plan,
+  });
 
   // End a key rotation
   const peer = await run("peer key", rotatePeerKey, { versions });

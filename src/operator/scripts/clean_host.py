@@ -246,6 +246,11 @@ def clean_folders():
             removed.append(real(folder))
         else:
             kept.append([real(folder), why])
+    # what remove_stores.py has left when it was interrupted
+    for folder in folders_at("removing-*"):
+        is_own = os.path.basename(folder).startswith("removing-%s-" % WANTED["fsid"])
+        if remove_path(folder, Evidence(REQUEST, lambda: is_own, lambda: True)):
+            removed.append(real(folder))
     for folder in folders_at("set-aside/*") + folders_at("set-aside"):
         if not entries(folder):
             os.rmdir(folder)

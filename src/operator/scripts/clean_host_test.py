@@ -132,6 +132,12 @@ class CleanupOfFolders(FolderTest):
         self.assertEqual(clean_folders(), ([], [["/var/lib/rook/set-aside/first/mon-a", "foreignMon"]]))
         self.assert_left(["set-aside"])
 
+    def test_finishes_only_its_own_half_removed_stores(self) -> None:
+        for fsid in (FSID, "another"):
+            write_file(self.folder / f"removing-{fsid}-b/keyring", "[mon.]")
+        clean_folders()
+        self.assert_left(["removing-another-b"])
+
     def test_follows_no_link_to_a_store(self) -> None:
         write_file(self.folder / "backup/first/mon-a/data/keyring", "[mon.]\nkey = key\n")
         (self.folder / "set-aside").symlink_to("backup")

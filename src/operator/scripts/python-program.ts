@@ -26,6 +26,7 @@ import prepareClaim from "./prepare_claim.py";
 import prepareOsds from "./prepare_osds.py";
 import program from "./program.py";
 import rbdMirror from "./rbd_mirror.py";
+import removeStores from "./remove_stores.py";
 import rotatePassphrase from "./rotate_passphrase.py";
 import runCommand from "./run_command.py";
 import runTool from "./run_tool.py";
@@ -64,6 +65,7 @@ const modules = {
   prepare_osds: prepareOsds,
   program,
   rbd_mirror: rbdMirror,
+  remove_stores: removeStores,
   rotate_passphrase: rotatePassphrase,
   run_command: runCommand,
   run_tool: runTool,

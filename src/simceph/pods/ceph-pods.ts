@@ -14,6 +14,7 @@ import type { OsdMaker } from "./new-osd.ts";
 import { osdPlan } from "./osd-pod.ts";
 import { startWithPendingKey } from "./pending-key.ts";
 import { prepareDisks } from "./prepare-disks.ts";
+import { removeStores } from "./remove-stores.ts";
 import type { SimDisks } from "./sim-disks.ts";
 import type { SimFolders } from "./sim-folders.ts";
 import { storedReleases } from "./stored-releases.ts";
@@ -29,7 +30,7 @@ export interface CephPodsOptions {
   readonly view: Pick<DaemonsAndMounts, "secret" | "configMap" | "claim">;
   readonly ceph: Pick<
     FakeCeph,
-    "osdNew" | "states" | "monWasRemoved" | "monAddress" | "haveQuorumWithout"
+    "osdNew" | "states" | "monWasRemoved" | "loseMonStore" | "monAddress" | "haveQuorumWithout"
   >;
   /** Milliseconds from the start of a daemon until it is ready; 500 by default. */
   readonly readyMs?: number;
@@ -109,6 +110,8 @@ export function cephPods({
         return ended(jobMs, findStores(pod, node, folders));
       case "rook-ceph-mon-release":
         return ended(jobMs, storedReleases(pod, node, { folders, view, clusterOf }));
+      case "rook-ceph-mon-removal":
+        return ended(jobMs, removeStores(pod, node, { folders, ceph }));
       case "rook-ceph-cleanup": {
         const monKey = valueIn(view, pod, "rook-ceph-mon", "mon-secret");
         const { exitCode, message } = cleanNode(envOf(pod, "WANTED") ?? "{}", node, {

@@ -125,7 +125,7 @@ export function wasRemoved(
   return state.monStores.has(storeOf(mon)) && !state.mons.some(({ name }) => name === mon.id);
 }
 
-const storeOf = ({ id, nodeName }: { readonly id: string; readonly nodeName: string }) =>
+export const storeOf = ({ id, nodeName }: { readonly id: string; readonly nodeName: string }) =>
   `${nodeName} ${id}`;
 
 function observeMons(state: SimState, pods: readonly DaemonPod[], now: number): void {

@@ -45,6 +45,7 @@ const alone = [
   "devices-alone",
   "packed-alone",
   "fencing-alone",
+  "former-stores-alone",
   "fs-peer-alone",
   "gateways",
   "guards-alone",

@@ -13,15 +13,11 @@ import { knownMons } from "../../daemons/known-mons.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { endedByOwnContainer } from "../../daemons/pod/job-container.ts";
 import { boundTo, hasEnded } from "../../daemons/pod/pods.ts";
-import {
-  hostnameOf,
-  isNodeReady,
-  matchesAffinity,
-  untoleratedTaint,
-} from "../../daemons/pod/schedulable-nodes.ts";
+import { hostnameOf } from "../../daemons/pod/schedulable-nodes.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps, names } from "../for-steps/names.ts";
 import type { World } from "../for-steps/world.ts";
+import { mayHaveHadMon } from "../pods/may-have-had-mon.ts";
 import { placementOf } from "../pods/placement.ts";
 import { storageNodes } from "../storage/storage-nodes.ts";
 
@@ -64,8 +60,13 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
   const own = deployments.filter(isOurs);
   const cleanups = endedByOwnContainer(jobs.filter(isCleanup), jobPods);
   const others = jobs.filter((job) => opensDisks(job) && isOurs(job));
-  // a Pod that detected an image's version, or searched for mon stores, left no data
-  const readers: readonly string[] = [apps.version, apps.storeSearch, apps.storedRelease];
+  // a Pod that detected an image's version, or looked for mon stores, left no data
+  const readers: readonly string[] = [
+    apps.version,
+    apps.storeSearch,
+    apps.storedRelease,
+    apps.storeRemoval,
+  ];
   const pods = allPods.filter((pod) => !readers.includes(appOf(pod) ?? ""));
   const storage = storageNodes(spec.storage, nodes, placementOf(context, "osd")).nodes;
   const bound = [...own, ...others, ...cleanups.filter(isOurs)].flatMap(
@@ -102,22 +103,6 @@ export async function cleanupWorld({ now, context }: World, { live }: Act): Prom
     jobPods,
     oldJobs: cleanups.filter((job) => !isOurs(job)),
   };
-}
-
-/**
- * Whether a mon could have run on the node. The operator does not wait for a node that is not
- * Ready: most likely it has no data of the cluster.
- */
-function mayHaveHadMon(
-  node: Node,
-  { affinity, tolerations = [] }: ReturnType<typeof placementOf>,
-): boolean {
-  const cordon = { key: "node.kubernetes.io/unschedulable", operator: "Exists" };
-  return (
-    isNodeReady(node) &&
-    matchesAffinity(node, affinity) &&
-    untoleratedTaint(node, [...tolerations, cordon]) === undefined
-  );
 }
 
 const isCleanup = (job: Job) => appOf(job) === apps.cleanup;

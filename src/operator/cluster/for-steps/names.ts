@@ -35,6 +35,7 @@ export const apps = {
   osdKeyRotation: "rook-ceph-osd-key-rotation",
   osdWipe: "rook-ceph-osd-wipe",
   storeSearch: "rook-ceph-mon-search",
+  storeRemoval: "rook-ceph-mon-removal",
   storedRelease: "rook-ceph-mon-release",
   crashCollector: "rook-ceph-crashcollector",
   exporter: "rook-ceph-exporter",

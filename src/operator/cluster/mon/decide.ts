@@ -445,8 +445,9 @@ export function isRemoved(mons: readonly MonView[], mon: MonView): boolean {
 }
 
 /**
- * A removed mon never joins again, and its successor may need its node. While no member is in
- * quorum, the others become members first, so that the endpoints always name a mon that serves.
+ * A removed mon joins again only if its store is gone, and its successor may need its node. While no
+ * member is in quorum, the others become members first, so that the endpoints always name a mon
+ * that serves.
  */
 function dismissRemoved(seen: ObservedMons): MonDecision | undefined {
   const { mons } = seen;

@@ -11,6 +11,7 @@ export const jobContainers = {
   version: "cmd-reporter",
   prepare: "provision",
   storeSearch: "search",
+  storeRemoval: "remove-stores",
   osdKey: "compare",
   osdWipe: "wipe",
   osdKeyRotation: "key-rotation",

@@ -32,7 +32,7 @@ import { explainKeys } from "./explain.ts";
 import { turnsOf } from "./turns.ts";
 
 const adminCaps = { mds: "allow *", mgr: "allow *", mon: "allow *", osd: "allow *" } as const;
-const crashCaps = { mgr: "allow rw", mon: "allow profile crash" } as const;
+const crashCaps = { mgr: "allow profile crash", mon: "allow profile crash" } as const;
 const exporterCaps = {
   mds: "allow r",
   mgr: "allow r",

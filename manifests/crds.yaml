@@ -481,7 +481,7 @@ spec:
                             description: Name of the device, such as `sdb` or `/dev/sdb`. The operator uses a loop device only if you list it here.
                     useAllDevices:
                       type: boolean
-                      description: Use every empty device. The operator never touches devices that contain data.
+                      description: "Use every device that looks empty: it has no known signature, and its first MiB contains only zeros. Data further on is overwritten."
                     volumeClaimTemplates:
                       type: array
                       description: No effect; accepted for compatibility with Rook.
@@ -563,7 +563,7 @@ spec:
                                   description: Name of the device, such as `sdb` or `/dev/sdb`. The operator uses a loop device only if you list it here.
                           useAllDevices:
                             type: boolean
-                            description: Use every empty device. The operator never touches devices that contain data.
+                            description: "Use every device that looks empty: it has no known signature, and its first MiB contains only zeros. Data further on is overwritten."
                           volumeClaimTemplates:
                             type: array
                             description: No effect; accepted for compatibility with Rook.
@@ -6535,7 +6535,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                     opsLogSidecar:
                       type: object
-                      description: Add a container `ops-log`, which prints a line of JSON for each request.
+                      description: Add a container `ops-log`, which prints a line of JSON for each request, without the signatures of presigned URLs.
                       nullable: true
                       properties:
                         resources:

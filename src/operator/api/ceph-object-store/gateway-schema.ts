@@ -89,7 +89,9 @@ export const gateway = z
       .optional(),
     opsLogSidecar: z
       .object({ resources: resources.describe("Requests and limits of the container.").optional() })
-      .describe("Add a container `ops-log`, which prints a line of JSON for each request.")
+      .describe(
+        "Add a container `ops-log`, which prints a line of JSON for each request, without the signatures of presigned URLs.",
+      )
       .nullable()
       .optional(),
     readAffinity: z

@@ -47,7 +47,7 @@ const selection = {
     .nullable()
     .optional(),
   useAllDevices: flag(
-    "Use every empty device. The operator never touches devices that contain data.",
+    "Use every device that looks empty: it has no known signature, and its first MiB contains only zeros. Data further on is overwritten.",
   ).meta(acts("reset")),
   volumeClaimTemplates: z
     .array(claimTemplate)

@@ -1,5 +1,5 @@
 # Values for three nodes of 8 GiB with one disk each. Together with the operator and the CSI drivers, the cluster requests less than 4 GiB of
-# any node. docs/install/profiles.md says what that costs. Only for a new release: Helm would delete the object store of one that exists.
+# any node. docs/install/profiles.md says what that costs. Only for a new release: in one that exists, the object store would keep running, unmanaged by Helm.
 
 cephClusterSpec:
   dashboard:
@@ -45,7 +45,7 @@ cephClusterSpec:
     logcollector: null
     mgr-sidecar: null
 
-# Helm replaces a list as a whole, so this repeats the default file system. Keep its names: Helm would delete the former one.
+# Helm replaces a list as a whole, so this repeats the default file system. Keep its names: other names would create a second file system.
 cephFileSystems:
   - name: ceph-filesystem
     spec:

@@ -1,4 +1,4 @@
-# Values of Rook's chart rook-ceph-cluster, with the defaults of Rook 1.20 except for a replicated object store, and `csi`, `deletionProtection` and `keepStorage`.
+# Values of Rook's chart rook-ceph-cluster, with the defaults of Rook 1.20 except for the object store, the type of keys, the default snapshot class, and `csi`, `deletionProtection` and `keepStorage`.
 
 # Namespace of the operator. The names of the CSI drivers begin with it.
 operatorNamespace: rook-ceph
@@ -255,7 +255,8 @@ cephFileSystemVolumeSnapshotClass:
 cephBlockPoolsVolumeSnapshotClass:
   enabled: false
   name: ceph-block
-  isDefault: false
+  # Empty: true in a new cluster, unless the driver has another default class. A class that exists stays as it is.
+  isDefault:
   deletionPolicy: Delete
   annotations: {}
   labels: {}
@@ -265,6 +266,9 @@ cephBlockPoolsVolumeSnapshotClass:
 # Set [] if you do not need one.
 cephObjectStores:
   - name: ceph-objectstore
+    # Gives the data pool the parameter `bulk`, as Rook's chart does, unless the cluster is new: see docs/install/helm.md.
+    # With `bulk`, three disks get more PGs than Ceph allows.
+    bulkUnlessNew: true
     spec:
       metadataPool:
         failureDomain: host
@@ -272,7 +276,6 @@ cephObjectStores:
       # Without replicated and erasureCoded, a new pool gets three replicas, and an existing pool keeps its type and size.
       dataPool:
         failureDomain: host
-        parameters: { bulk: "true" }
       preservePoolsOnDelete: true
       gateway:
         port: 80

@@ -264,7 +264,6 @@ describe("releases of the charts on a real API server", () => {
 
         expect((await list("cephobjectstores"))[name]).toHaveProperty("spec.dataPool", {
           failureDomain: "host",
-          parameters: { bulk: "true" },
           replicated: { size: 0 },
         });
       }),

@@ -30,6 +30,7 @@
 {{- end }}
 {{- $metadata := deepCopy (.Values.cephClusterMetadata | default dict) }}
 {{- $_ := set $metadata "annotations" (merge dict $metadata.annotations) }}
+{{- $_ := merge $metadata.annotations (include "cluster.newDefaults" . | fromYaml) }}
 {{- if $connections.requireMsgr2 }}{{ $_ := set $metadata.annotations $mark $source }}{{ end }}
 {{- /* Argo CD cannot look at the running version, so the operator decides whether this image is a major upgrade. */}}
 {{- if include "cluster.hasDefaultTag" . }}{{ $_ := set $metadata.annotations "ceph.rook.io/default-image" (include "cluster.image" .) }}{{ end }}

@@ -1,4 +1,5 @@
 {{- include "common.readValues" . }}
+{{- include "cluster.applyBulkUnlessNew" . }}
 {{- /* An older release of the chart rook-ceph lacks these kinds; the notes then say so. */}}
 {{- $knowsKinds := include "common.knowsKinds" . }}
 {{- range $kind, $list := dict "CephObjectRealm" .Values.cephObjectRealms "CephObjectZoneGroup" .Values.cephObjectZoneGroups "CephObjectZone" .Values.cephObjectZones "CephObjectStoreUser" .Values.cephObjectStoreUsers "CephObjectStore" .Values.cephObjectStores }}

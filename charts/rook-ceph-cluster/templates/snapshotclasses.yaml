@@ -6,7 +6,11 @@
 {{- $value := ternary "cephBlockPoolsVolumeSnapshotClass" "cephFileSystemVolumeSnapshotClass" (eq $driver "rbd") }}
 {{- fail (printf "%s.enabled is true, but Kubernetes lacks the kind VolumeSnapshotClass. Install the CRDs and the snapshot-controller of external-snapshotter first: see docs/volumes/snapshots.md." $value) }}
 {{- end }}
-{{- $default := dict "snapshot.storage.kubernetes.io/is-default-class" (ternary "false" "true" (empty $class.isDefault)) }}
+{{- $isDefault := $class.isDefault }}
+{{- if and (eq $driver "rbd") (kindIs "invalid" $isDefault) }}
+{{- $isDefault = include "cluster.isDefaultSnapshotClass" (dict "root" $ "name" $class.name "driver" (include "cluster.driver" (list $ $driver))) }}
+{{- end }}
+{{- $default := dict "snapshot.storage.kubernetes.io/is-default-class" (ternary "false" "true" (empty $isDefault)) }}
 {{- $parameters := dict
   "clusterID" $.Release.Namespace
   "csi.storage.k8s.io/snapshotter-secret-name" (printf "rook-csi-%s-provisioner" $driver)

@@ -81,7 +81,7 @@ cephFileSystems:
       }
     storageClass: { enabled: true, name: ceph-filesystem, mountOptions: [noatime] }
 cephFileSystemVolumeSnapshotClass: { enabled: true }
-cephBlockPoolsVolumeSnapshotClass: { enabled: true, parameters: { pool: ceph-blockpool } }
+cephBlockPoolsVolumeSnapshotClass: { enabled: true, isDefault: false, parameters: { pool: ceph-blockpool } }
 cephObjectStores:
   - name: photos
     spec: { gateway: { port: 80, instances: 2 } }

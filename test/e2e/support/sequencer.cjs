@@ -33,6 +33,7 @@ const alone = [
   "chart-keeps-storage",
   "chart-leases",
   "chart-monitoring",
+  "chart-new-defaults",
   "chart-newer-rook",
   "chart-pages",
   "chart-small",

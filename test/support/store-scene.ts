@@ -51,7 +51,8 @@ async function withStore(): Promise<TestWorldState> {
 /**
  * A Ready store `my-store`, the namespaces `apps` and `apps-two`, and the classes `deleted`, `kept`
  * and `shared`, which names the bucket `photos`. A path is `name` or `namespace/name`. Each action
- * runs passes over its object alone (for a claim, also over the released buckets), and returns `reason: message` of its Ready. `reroute` gets the
+ * runs passes over its object alone, and returns `reason: message` of its Ready. The action of a
+ * claim also ends the hour of each released bucket, as the manual's command does. `reroute` gets the
  * simulated Ceph, and returns the one that these passes use.
  */
 export async function createStoreScene(
@@ -67,12 +68,20 @@ export async function createStoreScene(
   };
   const dependencies = () => ({ ...world.dependencies, connector, claimFields: allowed });
   const passReleased = () => reconcileReleased(dependencies());
+  let isHourKept = false;
+  // a wrongly released bucket must not pass for one that is kept
+  const endTheHour = async () => {
+    const metadata = { annotations: { [forceDeletion]: "true" } };
+    for (const { record } of isHourKept ? [] : await listReleasedBuckets(kube))
+      await kube.mergePatch(ObjectBucket, { name: record.metadata.name }, { metadata });
+    await passReleased();
+  };
   const pass = async (kind: Kind, path: string): Promise<string> => {
     for (const definition of operatorKinds.filter((each) => each.kind === kind)) {
       const reconciler = createReconciler(definition, dependencies());
       for (let round = 0; round < 2; round += 1) {
         await reconciler.reconcile(keyOf(path), new AbortController().signal);
-        if (kind === ObjectBucketClaim) await passReleased();
+        if (kind === ObjectBucketClaim) await endTheHour();
       }
     }
     await world.clock.advance(1000);
@@ -87,12 +96,9 @@ export async function createStoreScene(
     pass,
     /** One pass over each bucket that a deleted claim has left. */
     passReleased,
-    /** Ends the hour of these buckets, as the manual's command does. */
-    purgeReleased: async () => {
-      const metadata = { annotations: { [forceDeletion]: "true" } };
-      for (const { record } of await listReleasedBuckets(kube))
-        await kube.mergePatch(ObjectBucket, { name: record.metadata.name }, { metadata });
-      await passReleased();
+    /** From now on, the bucket of a deleted claim waits for its hour. */
+    keepTheHour: () => {
+      isHourKept = true;
     },
     create: async <T extends KubeObject & { spec: object }>(
       kind: Kind<T>,

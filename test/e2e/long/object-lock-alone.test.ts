@@ -116,7 +116,6 @@ describe.each([
     expect(await withRclone("apps/plain", "plain", `${overwrite}; ${readOld}`)).toBe("first");
 
     expect(await scene.remove(Claim, "apps/plain")).toBe("gone");
-    await scene.purgeReleased();
     expect(await getBucket(alone.ceph, alone.gateway, "plain")).toBeUndefined();
   });
 
@@ -188,7 +187,7 @@ describe.each([
         ? Promise.reject(new CephError("timedOut", request.prefix, "the request was lost"))
         : alone.ceph.command(request, options);
     const ceph = withOldAdminApi({ ...alone.ceph, command });
-    const { kube, create, remove, pass, clientOf, purgeReleased } = await createScene({
+    const { kube, create, remove, pass, clientOf } = await createScene({
       ...alone,
       ceph,
     });
@@ -211,7 +210,6 @@ describe.each([
 
     isPurgeLost = false;
     expect(await remove(Claim, "apps/next")).toBe("gone");
-    await purgeReleased();
     expect(await getBucket(alone.ceph, alone.gateway, "busy")).toBeUndefined();
   });
 

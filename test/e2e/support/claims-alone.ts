@@ -163,7 +163,6 @@ async function checkTwoClusters(alone: RgwAlone): Promise<void> {
     await production.pass(Claim, "apps/back"),
     await production.remove(Claim, "apps/back"),
   ]).toEqual([ready, "gone"]);
-  await production.purgeReleased();
   expect([await getBucket(ceph, gateway, "live"), await getUser(ceph, gateway, uid)]).toEqual([
     undefined,
     undefined,

@@ -274,7 +274,7 @@ describe("the bucket of a claim", () => {
 test.each(["obc-apps-one-UID", "obc-apps-one", "ceph-user-aB3dE6gH"])(
   "a claim that Rook has bound to %s keeps bucket and keys until deleted",
   async (id) => {
-    const { kube, pass, data, holder, purgeReleased } = await createStoreScene();
+    const { kube, pass, data, holder } = await createStoreScene();
     const labels = { "bucket-provisioner": "rook-ceph.ceph.rook.io-bucket" };
     const spec = {
       ...photos("deleted"),
@@ -360,7 +360,6 @@ test.each(["obc-apps-one-UID", "obc-apps-one", "ceph-user-aB3dE6gH"])(
     await kube.delete(Claim, keyOf("apps/one"), { propagationPolicy: "Foreground" });
     await pass(Claim, "apps/one");
     expect(await pass(Claim, "apps/one")).toBe("gone");
-    await purgeReleased();
     const left = [
       await kube.list(Secret, { namespace: "apps" }),
       await kube.list(ConfigMap, { namespace: "apps" }),

@@ -153,7 +153,7 @@ describe.each(marks)("the bucket of a claim in another Kubernetes cluster, %s,",
   });
 
   test("becomes the claim's own with the tag that the message names", async () => {
-    const { create, pass, remove, addOthers, data, purgeReleased } = await createScene();
+    const { create, pass, remove, addOthers, data } = await createScene();
     addOthers(tags);
     const [tag = ""] =
       /ceph.rook.io\/owner:[^\s;,]+/.exec(await create(Claim, "apps/one", photos("deleted"))) ?? [];
@@ -163,7 +163,6 @@ describe.each(marks)("the bucket of a claim in another Kubernetes cluster, %s,",
       ready,
       "gone",
     ]);
-    await purgeReleased();
     expect([data.buckets.size, data.users.has(otherUser)]).toEqual([0, false]);
   });
 });

@@ -108,7 +108,7 @@ describe("an operator that may not read the CRD", () => {
   };
 
   test("names the permission, and purges once it has it", async () => {
-    const { pass, remove, answerForCrd, objectsLeft, owner, purgeReleased } = await createScene();
+    const { pass, remove, answerForCrd, objectsLeft, owner } = await createScene();
     const grant = answerForCrd(refuse);
 
     expect(await remove(Claim, "apps/photos")).toMatch(
@@ -117,9 +117,7 @@ describe("an operator that may not read the CRD", () => {
     expect([objectsLeft(), owner()?.op_mask]).toEqual([50, "read, write, delete"]);
 
     grant();
-    expect(await pass(Claim, "apps/photos")).toBe("gone");
-    await purgeReleased();
-    expect(objectsLeft()).toBeUndefined();
+    expect([await pass(Claim, "apps/photos"), objectsLeft()]).toEqual(["gone", undefined]);
   });
 
   test("ends each deletion that purges nothing", async () => {
@@ -134,16 +132,14 @@ describe("an operator that may not read the CRD", () => {
 
 describe("a claim with the policy Delete", () => {
   test("that is renamed leaves its objects to the new claim", async () => {
-    const { create, pass, remove, objectsLeft, preserved, purgeReleased } = await createScene();
+    const { create, pass, remove, objectsLeft, preserved } = await createScene();
     expect(await create(Claim, "apps/pictures", spec)).toMatch(/^BucketTaken/);
 
     expect(await remove(Claim, "apps/photos")).toBe("gone");
 
     expect([await pass(Claim, "apps/pictures"), objectsLeft()]).toEqual([ready, 50]);
     expect(preserved()).toEqual([expect.stringContaining("a waiting claim refers to the bucket")]);
-    await remove(Claim, "apps/pictures");
-    await purgeReleased();
-    expect(objectsLeft()).toBeUndefined();
+    expect([await remove(Claim, "apps/pictures"), objectsLeft()]).toEqual(["gone", undefined]);
   });
 
   test("that moves to another namespace is told where the bucket is, and how to get it", async () => {
@@ -162,40 +158,31 @@ describe("a claim with the policy Delete", () => {
     ["whose StorageClass does not exist yet", { ...spec, storageClassName: "next" }],
     ["that comes as a guest", { storageClassName: "shared" }],
   ])("keeps its bucket for a claim %s", async (_, next) => {
-    const { add, remove, objectsLeft, purgeReleased } = await createScene();
+    const { add, remove, objectsLeft } = await createScene();
     await add("apps/next", next);
 
-    expect(await remove(Claim, "apps/photos")).toBe("gone");
-    await purgeReleased();
-
-    expect(objectsLeft()).toBe(50);
+    expect([await remove(Claim, "apps/photos"), objectsLeft()]).toEqual(["gone", 50]);
   });
 
   test.each([
     ["keeps its bucket for a claim in a store of the same zone", "my-store", 50],
     ["purges its bucket despite a claim in a store of another zone", "other", undefined],
   ])("%s", async (_, zone, objects) => {
-    const { kube, add, remove, objectsLeft, purgeReleased } = await createScene();
+    const { kube, add, remove, objectsLeft } = await createScene();
     const joined = { gateway: storeSpec(1).gateway, zone: { name: zone } };
     await kube.create(CephObjectStore, objectOf(CephObjectStore, "second", joined));
     await kube.create(StorageClass, bucketClass("second", "Delete", { objectStoreName: "second" }));
     await add("apps/next", { ...spec, storageClassName: "second" });
 
-    expect(await remove(Claim, "apps/photos")).toBe("gone");
-    await purgeReleased();
-
-    expect(objectsLeft()).toBe(objects);
+    expect([await remove(Claim, "apps/photos"), objectsLeft()]).toEqual(["gone", objects]);
   });
 
   test("purges its bucket despite a claim of another provisioner", async () => {
-    const { kube, add, remove, objectsLeft, purgeReleased } = await createScene();
+    const { kube, add, remove, objectsLeft } = await createScene();
     const provisioner = "example.com/bucket";
     await kube.create(StorageClass, { ...bucketClass("foreign", "Delete"), provisioner });
     await add("apps/next", { ...spec, storageClassName: "foreign" });
 
-    expect(await remove(Claim, "apps/photos")).toBe("gone");
-    await purgeReleased();
-
-    expect(objectsLeft()).toBeUndefined();
+    expect([await remove(Claim, "apps/photos"), objectsLeft()]).toEqual(["gone", undefined]);
   });
 });

@@ -178,8 +178,7 @@ describe("a deleted claim whose bucket has object lock", () => {
 
   test("asks as the owner if the admin API does not show the lock, and waits in doubt", async () => {
     let isDenied = false;
-    const { world, create, remove, pass, change, bucket, purgeReleased } =
-      await createScene(withOldAdminApi);
+    const { world, create, remove, pass, change, bucket } = await createScene(withOldAdminApi);
     world.ceph.intercept(({ prefix }) => {
       if (isDenied && prefix === "s3 object-lock get")
         throw gatewayRefusal(prefix, 403, "AccessDenied");
@@ -192,9 +191,7 @@ describe("a deleted claim whose bucket has object lock", () => {
     isDenied = true;
     expect(await pass(Claim, "apps/one")).toContain("buckets that may have object lock");
     isDenied = false;
-    expect(await pass(Claim, "apps/one")).toBe("gone");
-    await purgeReleased();
-    expect(bucket()).toBeUndefined();
+    expect([await pass(Claim, "apps/one"), bucket()]).toEqual(["gone", undefined]);
   });
 
   test("needs no answer about the lock to retain the bucket", async () => {

@@ -32,6 +32,7 @@ const leftToApps = "ceph.rook.io/owner:objectbucketclaim/apps";
 async function withClaim(spec: Claim["spec"] = photos, reroute?: (ceph: Ceph) => Ceph) {
   const scene = await createStoreScene(undefined, reroute);
   const { world, kube, data } = scene;
+  scene.keepTheHour();
   scene.addUser("ann");
   await scene.create(Claim, "apps/one", spec);
   const changeBucket = (change: object) => {

@@ -97,7 +97,9 @@ describe("the examples of the pages for tasks, in two CephClusters on one node",
       await reader.do(annotate + waitForSwap);
       const wipedDisk = async () => {
         const message = (await readCephCluster()).status?.message ?? "";
-        const [, name] = /(\S+) is the wiped disk of OSD 1; swap it/.exec(message) ?? [];
+        const [, name] =
+          /(\S+) is the wiped disk of OSD 1 of this or an earlier cluster; swap it/.exec(message) ??
+          [];
         if (name === undefined) throw new Error(message);
         return name;
       };

@@ -113,7 +113,7 @@ export const osdFormCases: readonly WhyNotCase[] = [
     cause: "the disk of a removed or replaced OSD",
     reason: "DevicesRefused",
     message:
-      "<node> <device> is the wiped disk of OSD <id>; swap it; to use it again instead, wipe it with talosctl wipe disk, or on its node with: wipefs --all <device> && dd if=/dev/zero of=<device> bs=1M count=1 conv=fsync",
+      "<node> <device> is the wiped disk of OSD <id> of this or an earlier cluster; swap it; to use it again instead, wipe it with talosctl wipe disk, or on its node with: wipefs --all <device> && dd if=/dev/zero of=<device> bs=1M count=1 conv=fsync",
     isThereBefore: true,
     nodes: 1,
     spec: { ...fewDaemons, storage: { nodes: [{ name: "node1", devices: [{ name: "sdb" }] }] } },

@@ -385,12 +385,12 @@ function explainLayout(
       );
     case "retired":
       return say(
-        `is the wiped disk of OSD ${refusal.id}`,
+        `is the wiped disk of OSD ${refusal.id} of this or an earlier cluster`,
         `swap it; to use it again instead, ${sayWipe(device, disks)}`,
       );
     case "retiredVolume":
       return say(
-        `has the wiped volume of OSD ${refusal.id}`,
+        `has the wiped volume of OSD ${refusal.id} of this or an earlier cluster`,
         `replace its other OSDs too, or remove ${refusal.volume} (lvremove) to use it again`,
       );
     case "isMetadata":

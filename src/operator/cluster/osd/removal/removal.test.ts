@@ -72,7 +72,9 @@ describe("the replacement of an OSD", () => {
 
     expect(inCeph(world, id)).toMatchObject({ isDestroyed: true });
     expect(await readiness(world)).toMatch(
-      new RegExp(`^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id}; swap it`),
+      new RegExp(
+        `^ClusterCreated: .*node4 /dev/sdb is the wiped disk of OSD ${id} of this or an earlier cluster; swap it`,
+      ),
     );
     expect(await wipeJobs(world)).toEqual([]);
     expect(endings(world)).toEqual([expect.stringContaining("and wiped /dev/sdb on node4")]);

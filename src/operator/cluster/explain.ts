@@ -6,10 +6,6 @@ import { sayAre, sayObjects } from "../text.ts";
 import type { World } from "./for-steps/world.ts";
 import type { IgnoredInput } from "./takeover/ignored-inputs.ts";
 
-/** The message while Kubernetes deletes the objects of a CephCluster before the operator may. */
-export const foregroundDeletion =
-  "Foreground deletion: Kubernetes deletes the cluster's objects first, so the operator cannot keep the cluster running";
-
 /** Part of the message of `Ready`: a cluster whose deletion is blocked keeps running, and is Ready. */
 export const pendingDeletion =
   "the CephCluster is being deleted: its condition DeletionIsBlocked says how to cancel that";

@@ -5,7 +5,7 @@ import {
   type Stored,
 } from "../../library/kube/index.ts";
 import type { Result } from "../../library/runtime/index.ts";
-import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
+import { CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import { obsoleteFields } from "../api/ceph-cluster/unsupported.ts";
 import { validateCluster } from "../api/ceph-cluster/validate-cluster.ts";
 import { crushClasses } from "../ceph/commands/crush.ts";
@@ -15,6 +15,7 @@ import { isMonDeployment } from "../daemons/known-mons.ts";
 import { harmfulFields, sayHarmfulField } from "../daemons/trouble/harmful-fields.ts";
 import { explainClocks } from "../reconciler/clock/explain.ts";
 import { takeOverRefusal } from "../reconciler/cluster-access/take-over-refusal.ts";
+import { isDeletedInForeground, moveToBackground } from "../reconciler/deletion/foreground.ts";
 import { isNamespaceGoing } from "../reconciler/deletion/is-namespace-going.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import type { Holding, Worked } from "../reconciler/kind-definition.ts";
@@ -26,7 +27,6 @@ import { releaseClusterPods } from "./dead-nodes/stuck-pods.ts";
 import { askToDelete, deletion } from "./deletion/step.ts";
 import { reopenBudgets } from "./drain/reopen-budgets.ts";
 import {
-  foregroundDeletion,
   pendingDeletion,
   sayModeChanged,
   sayObsolete,
@@ -37,7 +37,7 @@ import type { Act } from "./for-steps/act.ts";
 import { closedBudgets } from "./for-steps/close-budget.ts";
 import type { Deletion } from "./for-steps/deletion.ts";
 import { names } from "./for-steps/names.ts";
-import { blocked, done, type Outcome, waiting } from "./for-steps/outcome.ts";
+import { blocked, done, type Outcome } from "./for-steps/outcome.ts";
 import type { EventReason } from "./for-steps/reasons.ts";
 import { createClusterSteps } from "./for-steps/steps.ts";
 import type { World } from "./for-steps/world.ts";
@@ -199,8 +199,8 @@ async function work(
   // Kubernetes has deleted the daemons, and refuses new ones
   if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace)))
     return { seen: world, steps: [], deletion };
-  if (isDeleting && metadata.finalizers?.includes("foregroundDeletion") === true)
-    return stop(waiting("Deleting", foregroundDeletion));
+  if (isDeletedInForeground(world.cluster))
+    return stop(await moveToBackground(act.kube, CephCluster, world.cluster));
   if (await hasChangedMode(observed))
     return refuse(blocked("InvalidSpec", sayModeChanged(isExternal(world.cluster))));
   const problems = validateCluster(spec);

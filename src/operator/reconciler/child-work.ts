@@ -19,6 +19,7 @@ import { takeOverRefusal } from "./cluster-access/take-over-refusal.ts";
 import { tenantOf } from "./cluster-access/tenant.ts";
 import { dependentVolumes } from "./deletion/dependent-volumes.ts";
 import { type Dependents, sayAllDependents } from "./deletion/dependents.ts";
+import { isDeletedInForeground, moveToBackground } from "./deletion/foreground.ts";
 import type { Refusal } from "./deletion/gate.ts";
 import { isNamespaceGoing } from "./deletion/is-namespace-going.ts";
 import type { HealthReason } from "./health/reasons.ts";
@@ -164,7 +165,10 @@ export async function workOnChild<T extends ManagedObject, R extends string>(
   });
   if ((await takeOverRefusal(deps, cluster, deployments)) !== undefined)
     return stop(blocked("DaemonsNotSupported", ofUnsupportedCluster(cluster)));
-  if (isDeleting && object.metadata.finalizers?.includes("foregroundDeletion") === true)
+  // a single Pod on a dead node would hold up a foreground deletion, and so keep all daemons away
+  if (isDeletedInForeground(object) && kind.daemonTypes !== undefined)
+    return stop(await moveToBackground(deps.kube, kind.kind, object));
+  if (isDeletedInForeground(object))
     return stop(
       waiting(
         "Deleting",

@@ -21,6 +21,9 @@ const removeClient = (world: CrashWorld, name: string): void => {
   if (client !== undefined) world.user.remove(CephClient, client);
 };
 
+const removeInForeground = ({ sim: { store } }: CrashWorld): void =>
+  void store.delete(store.resource(CephCluster), clusterKey, { propagationPolicy: "Foreground" });
+
 const takeFinalizerAway = (world: CrashWorld): void => {
   const cluster = world.user.get(CephCluster, clusterKey);
   if (cluster !== undefined) world.user.change(CephCluster, cluster, unheld);
@@ -143,11 +146,7 @@ const cleanupWorkloads: readonly Workload[] = [
   {
     name: "destroy-in-the-foreground",
     from: destroyed,
-    act: (world) => {
-      world.sim.store.delete(world.sim.store.resource(CephCluster), clusterKey, {
-        propagationPolicy: "Foreground",
-      });
-    },
+    act: removeInForeground,
     ends: "gone",
     wants: isClean,
   },
@@ -204,6 +203,18 @@ export const deletionWorkloads: readonly Workload[] = [
         ? "mon b has not come back"
         : undefined;
     },
+  },
+  {
+    // Kubernetes deletes all daemons, and the operator starts them again
+    name: "delete-in-the-foreground-while-a-client-needs-it",
+    nodes: 1,
+    from: smallCluster(),
+    before: (world) => createClient(world, "glance"),
+    act: removeInForeground,
+    wants: (world) =>
+      world.user.get(Deployment, { namespace, name: "rook-ceph-osd-0" }) === undefined
+        ? "the OSD has not come back"
+        : undefined,
   },
   {
     name: "delete-and-remove-what-needs-it",

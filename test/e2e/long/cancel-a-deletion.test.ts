@@ -122,6 +122,8 @@ test(
 test(
   "after a deletion in the foreground, the daemons start again with their data",
   async () => {
+    // a running operator would start the daemons again at once
+    await operator.scale(0);
     await deleteAll("--cascade=foreground");
     await eventually(
       "the deletion has stopped the daemons",
@@ -129,6 +131,7 @@ test(
         expect(await listObjects<Pod>(namespace, "pods", "app=rook-ceph-osd")).toEqual([]),
       { seconds: 120 },
     );
+    await operator.scale(1);
 
     const { code, output } = await recover(["--yes"]);
 

@@ -4,10 +4,12 @@ import { keyOf } from "../../../../test/support/store-objects.ts";
 import { CephCluster } from "../../../operator/api/ceph-cluster/ceph-cluster.ts";
 
 test("a deletion that has stopped the daemons is an outage, with the way back", async () => {
-  const { kube, after } = await statusScene();
+  const { world, kube, look } = await statusScene();
 
   await kube.delete(CephCluster, keyOf(namespace), { propagationPolicy: "Foreground" });
-  const status = await after(120, 40);
+  // a pass would start the daemons again
+  await world.clock.advance(120_000);
+  const status = await look();
 
   expect(status.problems).toMatchObject([
     { severity: "outage", code: "StoppedByDeletion", claims: ["shop/db", "shop/files"] },

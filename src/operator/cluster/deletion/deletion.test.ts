@@ -381,19 +381,33 @@ describe("a deleted CephCluster", () => {
     expect(world.kube.writes()).toEqual([]);
   });
 
-  test("creates nothing during foreground deletion, because Kubernetes would delete it again", async () => {
+  test("starts the daemons again, the mons at their addresses, if a foreground deletion is blocked", async () => {
     const world = await readyWorld();
     await world.kube.create(CephClient, client("glance"));
+    const addresses = async () =>
+      (await world.kube.list(Service, { labels: { app: "rook-ceph-mon" } })).map(
+        ({ spec }) => spec?.clusterIP,
+      );
+    const before = { daemons: await world.names(Deployment), addresses: await addresses() };
 
     await world.kube.delete(CephCluster, request, { propagationPolicy: "Foreground" });
     await world.settle();
 
-    expect(await world.names(Deployment)).toEqual([]);
+    expect({ daemons: await world.names(Deployment), addresses: await addresses() }).toEqual(
+      before,
+    );
     expect(await world.condition("DeletionIsBlocked")).toMatchObject({
       status: "True",
       reason: "ObjectHasDependents",
     });
-    expect(await world.condition("Ready")).toMatchObject({ status: "False", reason: "Deleting" });
+    expect(await world.condition("Ready")).toMatchObject({ status: "True" });
+
+    await world.kube.delete(CephClient, { namespace, name: "glance" });
+    await world.settle();
+
+    expect(await world.kube.get(CephCluster, request)).toBeUndefined();
+    expect(await world.names(Deployment)).toEqual([]);
+    expect(await world.names(Secret)).toEqual([]);
   });
 });
 

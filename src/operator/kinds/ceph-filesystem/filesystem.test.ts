@@ -393,6 +393,20 @@ describe("a CephFilesystem", () => {
     },
   );
 
+  test("serves again after a foreground deletion, although Kubernetes cannot finish deleting one MDS", async () => {
+    filesystem()?.groups.get("csi")?.subvolumes.add("pvc-1");
+    const held = { metadata: { finalizers: ["example.com/dead-node"] } };
+    await world.kube.mergePatch(Deployment, { namespace, name: "rook-ceph-mds-myfs-a" }, held);
+
+    await world.kube.delete(CephFilesystem, key, { propagationPolicy: "Foreground" });
+    await world.clock.advance(60_000);
+    await world.settle();
+
+    const deployments = await world.kube.list(Deployment, { labels: { app: "rook-ceph-mds" } });
+    expect(deployments.filter(({ metadata }) => !metadata.deletionTimestamp)).toHaveLength(1);
+    expect(filesystem()?.ranks.size).toBe(1);
+  });
+
   test.each<[string, CephCommand]>([
     ["failed", { prefix: "fs fail", fs_name: "myfs", yes_i_really_mean_it: true }],
     ["down", { prefix: "fs set", fs_name: "myfs", var: "down", val: "true" }],

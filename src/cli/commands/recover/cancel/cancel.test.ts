@@ -77,6 +77,8 @@ async function afterDeleting(targets: readonly Target[], how?: "Background" | "F
   const before = await stateOf(scene);
   const pods = await daemonPods(scene);
   await scene.remove(targets, how);
+  // Kubernetes deletes the daemons before the operator can prevent that
+  if (how === "Foreground") await scene.world.clock.advance(1000);
   for (let round = 0; round < 4; round += 1) {
     await scene.world.reconcile(keyOf("rook-ceph"));
     await scene.world.reconcileOthers();
@@ -106,14 +108,18 @@ describe("a cancellation keeps data, keys and owners", () => {
   });
 
   test("after a deletion in the foreground, whose daemons the operator starts again", async () => {
-    const scene = await afterDeleting(ofCeph, "Foreground");
+    const scene = await createDeletionScene();
+    const before = await stateOf(scene);
+    await scene.remove(ofCeph, "Foreground");
+    // no pass has moved the deletion to the background yet
+    await scene.world.clock.advance(60_000);
     expect((await scene.get(identity))?.metadata.deletionTimestamp).toBeDefined();
 
     expect(await scene.run()).toBe("cancelled");
     expect((await scene.get(cluster))?.metadata.finalizers).toEqual(["cephcluster.ceph.rook.io"]);
     await scene.world.settle();
 
-    expect(await stateOf(scene)).toEqual(scene.before);
+    expect(await stateOf(scene)).toEqual(before);
   });
 
   test.each(["Background", "Foreground"] as const)(

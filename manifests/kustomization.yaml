@@ -9,5 +9,11 @@ resources:
   - bucket-claims.yaml
   - operator.yaml
   - kustomize/protection.yaml
+patches:
+  - target: { kind: Deployment, name: rook-ceph-operator }
+    patch: |-
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value: { name: JACKDAW_COPY_POLICY, value: keep-ceph.by.kustomize }
 configurations:
   - kustomize/references.yaml

@@ -37,6 +37,7 @@ import {
 } from "./kinds/index.ts";
 import { createClusterClock } from "./reconciler/clock/cluster-clock.ts";
 import { createReconciler } from "./reconciler/create-reconciler.ts";
+import { keepPolicyCopied } from "./reconciler/deletion/copy-policy.ts";
 import { heldKinds, withOnDemand } from "./reconciler/deletion/held-kinds.ts";
 import type { OperatorDependencies } from "./reconciler/dependencies.ts";
 import type { KindDefinition, ManagedObject } from "./reconciler/kind-definition.ts";
@@ -123,6 +124,8 @@ export interface OperatorParts {
    * it.
    */
   readonly hostAccess?: HostAccess | undefined;
+  /** The name of the policy against deletions, if the operator must keep a copy of it. */
+  readonly policyToCopy?: string | undefined;
   /** `off` disables periodic passes, so that tests detect missing triggers. Defaults to `on`. */
   readonly intervals?: "on" | "off";
   readonly health?: ManagerOptions["health"];
@@ -214,6 +217,13 @@ export function assembleOperator(parts: OperatorParts): Operator {
     manager.add({
       name: "csi-config",
       run: ({ stop }) => relayConfig({ kube, clock, log, namespace }, stop),
+      health: () => undefined,
+    });
+  const { policyToCopy } = parts;
+  if (policyToCopy !== undefined)
+    manager.add({
+      name: "policy-copy",
+      run: ({ stop }) => keepPolicyCopied({ kube, clock, log, name: policyToCopy }, stop),
       health: () => undefined,
     });
   return { manager, triggerAll: () => triggerAll(), close: () => connector.close() };

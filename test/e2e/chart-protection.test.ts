@@ -100,6 +100,22 @@ test("the operator's chart keeps what the daemons' Pods need, and no permission 
   ]);
 });
 
+test.each([
+  [{}, true],
+  [{ keepStorage: false }, false],
+])(
+  "with %j, the chart's policy refuses a deletion in the foreground: %s",
+  async (values, expected) => {
+    const objects = await renderValues("rook-ceph-cluster", values);
+
+    const policy = JSON.stringify(
+      objects["ValidatingAdmissionPolicy keep-ceph.rook-ceph.rook-ceph-cluster"],
+    );
+    expect(policy).toContain('"namespaces"');
+    expect(policy.includes('"cephclusters"')).toBe(expected);
+  },
+);
+
 describe("the manifests", () => {
   test.each([
     ["nothing else", "", undefined, ["rook-ceph"]],

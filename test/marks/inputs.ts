@@ -35,7 +35,7 @@ export const inputs: readonly Mark[] = [
     keys: ["ceph.rook.io/unprotected"],
     on: "a CephCluster",
     is: "input",
-    says: "if it is `true`, the admission policy lets users [delete its namespace and the CRDs](../operate/back-up.md#prevent-a-deletion)",
+    says: "if it is `true`, the admission policy allows [the deletions that would stop its daemons](../operate/back-up.md#prevent-a-deletion)",
   },
   {
     place: "annotation",

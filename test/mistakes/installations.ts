@@ -41,6 +41,7 @@ function manifests(): SimObject[] {
     fencing: textOf("fencing"),
     operator: textOf("operator"),
     protection: textOf("protection"),
+    protectionCopy: textOf("protection-copy"),
   };
   const args = ["--image", "jackdaw/operator:dev", "--bucket-claims"];
   const options = readManifestOptions(readFlags(commands.manifests, args).flags);
@@ -49,13 +50,17 @@ function manifests(): SimObject[] {
 
 const exampleStorage = () => [
   ...inFiles("cluster", "examples/pool", "examples/filesystem", "examples/object-store"),
+  ...inFiles("examples/object-user"),
   ...inFiles("volumes/rbd", "volumes/cephfs", "buckets/class-and-claim").filter(isStorageClass),
 ];
 
 const isStorageClass = ({ kind }: SimObject) => kind === "StorageClass";
 
-const chart = (name: string) =>
-  printedBy("helm", ["template", name, `charts/${name}`, "--namespace", cephNamespace]);
+const chart = (name: string, ...flags: string[]) =>
+  printedBy("helm", ["template", name, `charts/${name}`, "--namespace", cephNamespace, ...flags]);
+
+const withS3User =
+  '--set-json=cephObjectStoreUsers=[{"name":"my-user","spec":{"store":"ceph-objectstore"}}]';
 
 const namespaceOf = (name: string): SimObject => ({
   apiVersion: "v1",
@@ -63,15 +68,26 @@ const namespaceOf = (name: string): SimObject => ({
   metadata: { name },
 });
 
+/** The objects of an installation. One command installs or removes `operator`, another `storage`. */
+export interface Parts {
+  readonly operator: readonly SimObject[];
+  readonly storage: readonly SimObject[];
+  readonly rest: readonly SimObject[];
+}
+
 const installations = {
-  manifests: () => [...manifests(), ...exampleStorage()],
-  kustomize: () => [
-    ...printedBy("kubectl", ["kustomize", "manifests"]),
-    ...inFiles("csi-crds", "csi"),
-    ...exampleStorage(),
-  ],
-  charts: () => [namespaceOf(cephNamespace), ...chart("rook-ceph"), ...chart("rook-ceph-cluster")],
-} satisfies Record<string, () => SimObject[]>;
+  manifests: () => ({ operator: manifests(), storage: exampleStorage(), rest: [] }),
+  kustomize: () => ({
+    operator: printedBy("kubectl", ["kustomize", "manifests"]),
+    storage: exampleStorage(),
+    rest: inFiles("csi-crds", "csi"),
+  }),
+  charts: () => ({
+    operator: chart("rook-ceph"),
+    storage: chart("rook-ceph-cluster", withS3User),
+    rest: [namespaceOf(cephNamespace)],
+  }),
+} satisfies Record<string, () => Parts>;
 
 export type Installation = keyof typeof installations;
 
@@ -108,14 +124,19 @@ function applications(installed: readonly SimObject[]): SimObject[] {
   ];
 }
 
-const rendered = new Map<Installation, readonly SimObject[]>();
+const rendered = new Map<Installation, Parts>();
 
-/** All that the user applies. Helm leaves out the namespace of some objects. */
-export function objectsOf(installation: Installation): readonly SimObject[] {
+/** All that the user applies, with the applications. Helm leaves out the namespace of some objects. */
+export function partsOf(installation: Installation): Parts {
   const known = rendered.get(installation);
   if (known !== undefined) return known;
-  const installed = installations[installation]();
-  const objects = [...installed, ...applications(installed)];
-  rendered.set(installation, objects);
-  return objects;
+  const { operator, storage, rest } = installations[installation]();
+  const parts = { operator, storage, rest: [...rest, ...applications(storage)] };
+  rendered.set(installation, parts);
+  return parts;
+}
+
+export function objectsOf(installation: Installation): readonly SimObject[] {
+  const { operator, storage, rest } = partsOf(installation);
+  return [...operator, ...storage, ...rest];
 }

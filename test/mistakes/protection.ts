@@ -14,8 +14,23 @@ type Policy = NonNullable<ValidatingAdmissionPolicy["spec"]>;
 export const isProtection = ({ kind }: SimObject): boolean =>
   kind === ValidatingAdmissionPolicy.kind || kind === ValidatingAdmissionPolicyBinding.kind;
 
-/** Whether a bound policy denies the deletion of an object. */
-export function isProtected(store: KubeStore, resource: SimResource, object: SimObject): boolean {
+/** Deletes all policies and their bindings, including those that the operator has created. */
+export function removeProtection(store: KubeStore): void {
+  for (const kind of [ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding]) {
+    const resource = store.resource(kind);
+    for (const { metadata } of store.list(resource))
+      store.delete(resource, { name: metadata.name ?? "" });
+  }
+}
+
+interface Deletion {
+  readonly resource: SimResource;
+  readonly object: SimObject;
+  readonly options: { readonly propagationPolicy: string };
+}
+
+/** Whether a bound policy denies a deletion. */
+export function isProtected(store: KubeStore, deletion: Deletion): boolean {
   const typed = typedStore(store);
   return typed.list(ValidatingAdmissionPolicyBinding).some(({ spec: binding }) => {
     const policy = typed.get(ValidatingAdmissionPolicy, { name: binding?.policyName ?? "" })?.spec;
@@ -25,23 +40,27 @@ export function isProtected(store: KubeStore, resource: SimResource, object: Sim
       .resources()
       .filter((each) => each.apiVersion === apiVersion && each.kind === kind)
       .flatMap((each) => store.list(each, binding.paramRef?.namespace));
-    return (
-      judgesDeletionOf(policy, resource) && params.some((each) => denies(policy, object, each))
-    );
+    return judges(policy, deletion) && params.some((each) => denies(policy, deletion, each));
   });
 }
 
-const judgesDeletionOf = ({ matchConstraints }: Policy, resource: SimResource) =>
+const judges = ({ matchConstraints }: Policy, { resource, object }: Deletion) =>
   (matchConstraints?.resourceRules ?? []).some(
-    ({ operations, apiGroups, resources }) =>
+    ({ operations, apiGroups, resources, resourceNames }) =>
       operations?.includes("DELETE") &&
       apiGroups?.includes(groupOf(resource)) &&
-      resources?.includes(resource.plural),
+      resources?.includes(resource.plural) &&
+      (resourceNames?.includes(object.metadata.name ?? "") ?? true),
   );
 
-function denies(policy: Policy, oldObject: SimObject, params: SimObject): boolean {
+function denies(
+  policy: Policy,
+  { resource, object, options }: Deletion,
+  params: SimObject,
+): boolean {
   const variables: Record<string, unknown> = {};
-  const context = { oldObject, params, variables };
+  const request = { kind: { group: groupOf(resource), kind: resource.kind }, options };
+  const context = { request, oldObject: object, params, variables };
   for (const { name, expression } of policy.variables ?? [])
     variables[name] = evaluate(expression, context);
   return (policy.validations ?? []).some(

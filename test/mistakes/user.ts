@@ -46,16 +46,17 @@ export function createMissing(store: KubeStore, objects: readonly SimObject[]): 
   });
 }
 
-/** Deletes an object, unless an admission policy denies that. Throws if it does not exist. */
+/** Deletes an object if it exists, unless an admission policy denies that. */
 export function deleteObject(
   store: KubeStore,
   object: SimObject,
   propagationPolicy: "Background" | "Foreground" = "Background",
-): void {
+): "accepted" | "refused" {
   const place = placeOf(store, object);
   const stored = findObject(store, object);
-  if (place === undefined || stored === undefined)
-    throw new Error(`There is no ${object.kind} ${object.metadata.name} to delete`);
-  if (!isProtected(store, place.resource, stored))
-    store.delete(place.resource, place.key, { propagationPolicy });
+  if (place === undefined || stored === undefined) return "accepted";
+  const options = { propagationPolicy };
+  if (isProtected(store, { resource: place.resource, object: stored, options })) return "refused";
+  store.delete(place.resource, place.key, options);
+  return "accepted";
 }

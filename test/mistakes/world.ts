@@ -39,6 +39,8 @@ export interface World {
   stop(): void;
 }
 
+const stepMs = 20_000;
+
 /** Three nodes with one disk each, or the cluster of `from`. */
 export function createWorld(from?: CrashWorldState): World {
   const clock = createVirtualClock(from?.now);
@@ -76,6 +78,7 @@ export function createWorld(from?: CrashWorldState): World {
         cephPatienceMs: 300,
         deviceIntervalMs: 0,
         intervals: "off",
+        policyToCopy: variableOfOperator(sim, "JACKDAW_COPY_POLICY"),
       }).manager,
   });
   sim.ceph.intercept((command, when, _options, { namespace }) => {
@@ -88,7 +91,13 @@ export function createWorld(from?: CrashWorldState): World {
     settle: async () => {
       await testbed.settle();
     },
-    runFor: testbed.runFor,
+    runFor: async (ms) => {
+      for (let left = ms; left > 0; left -= stepMs) {
+        await testbed.runFor(Math.min(left, stepMs));
+        // the simulated Ceph notices its daemons only when it is asked, and there may be no operator
+        sim.ceph.haveQuorumWithout(cephNamespace, "");
+      }
+    },
     skip: async (ms) => {
       operator.pause();
       await clock.advance(ms);
@@ -103,14 +112,20 @@ export function createWorld(from?: CrashWorldState): World {
   };
 }
 
+const isOperator = ({ metadata }: Pick<Pod, "metadata">) =>
+  metadata.labels?.["app"] === "rook-ceph-operator";
+
+function variableOfOperator(sim: SimCluster, name: string): string | undefined {
+  const pod = typedStore(sim.store).list(Pod, cephNamespace).find(isOperator);
+  return pod?.spec?.containers[0]?.env?.find((each) => each.name === name)?.value;
+}
+
 function followOperatorPod(
   sim: SimCluster,
   testbed: Testbed<CephCommand>,
   clock: Pick<VirtualClock, "after">,
 ): { pause(): void; resume(): void } {
   const store = typedStore(sim.store);
-  const isOperator = ({ metadata }: Pick<Pod, "metadata">) =>
-    metadata.labels?.["app"] === "rook-ceph-operator";
   // a Pod that is being deleted works on until it is gone
   const isRunning = (pod: Pod) => isOperator(pod) && pod.status?.phase === "Running";
   let isPaused = false;

@@ -133,5 +133,7 @@ kubectl -n rook-ceph exec deploy/rook-ceph-operator -- rook rights NAMESPACE | k
 If the Roles or their bindings are missing, the CephCluster reports \`MissingRights\`, and its message contains the command that creates them.
 
 To [fence dead nodes](../troubleshoot/dead-nodes.md), the operator also needs \`manifests/fencing.yaml\`. That file grants \`list\` on all Pods and \`patch\` on Nodes. An admission policy limits such patches to the operator's own taint.
+
+To [keep a copy of the policy against deletions](../operate/back-up.md#the-copy-of-the-policy), the operator also needs \`manifests/protection-copy.yaml\`. That file lets it read that policy and its binding, and write their two copies.
 ${sections.join("")}`;
 }

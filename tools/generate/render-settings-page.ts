@@ -64,6 +64,10 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
     "`0`",
     "how long a node may be `Unknown` before the operator [fences it](../troubleshoot/dead-nodes.md#short-outages), such as `2m`",
   ],
+  "copy-policy": [
+    "–",
+    "the policy against deletions of which the operator [keeps a copy](../operate/back-up.md#the-copy-of-the-policy); needs the permissions in `manifests/protection-copy.yaml`",
+  ],
   "selinux-options": [
     "–",
     "SELinux options of every daemon, such as `type=spc_t,level=s0`, to give daemons access to host paths without running privileged",

@@ -11,6 +11,13 @@
 {{- if $object.spec.paramRef }}
 {{- $_ := set $object.spec "policyName" $name }}
 {{- $_ := set $object.spec.paramRef "namespace" $.Release.Namespace }}
+{{- else if not (include "cluster.keptByHelm" $) }}
+{{- /* These values want the storage to go with the release, and Argo CD deletes it in the foreground. */}}
+{{- $rules := list }}
+{{- range $object.spec.matchConstraints.resourceRules }}
+{{- if not (has "ceph.rook.io" .apiGroups) }}{{ $rules = append $rules . }}{{ end }}
+{{- end }}
+{{- $_ := set $object.spec.matchConstraints "resourceRules" $rules }}
 {{- end }}
 ---
 {{ toYaml $object }}

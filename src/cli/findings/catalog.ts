@@ -73,7 +73,7 @@ export const catalog = {
     },
     StoppedByDeletion: {
       meaning:
-        "The CephCluster is being deleted, and Kubernetes has already deleted its daemons, although pools, other objects or volumes still need them. This happens with foreground cascading deletion, for example when Argo CD prunes the CephCluster.",
+        "The CephCluster is being deleted, and Kubernetes has already deleted its daemons, although pools, other objects or volumes still need them. This happens with a [deletion in the foreground](../operate/back-up.md#deletions-in-the-foreground). Jackdaw's operator starts the daemons again, so this state lasts only while that operator is not running.",
       remedy: "If the deletion is a mistake, [cancel it](../recover/cancel-a-deletion.md).",
     },
     ClaimsBeingDeleted: {

@@ -101,6 +101,12 @@ export const settings = [
     value: "TIME",
     about: "how long a node may be silent before it is fenced",
   },
+  {
+    flag: "copy-policy",
+    env: "JACKDAW_COPY_POLICY",
+    value: "NAME",
+    about: "keep a copy of this policy against deletions",
+  },
 ] as const satisfies readonly Setting[];
 
 type Flag = (typeof settings)[number]["flag"];
@@ -143,6 +149,8 @@ export interface Settings {
   readonly fencesDeadNodes: boolean;
   /** Milliseconds for which a node that Kubernetes has marked `Unknown` is not fenced. */
   readonly fenceDelayMs: number;
+  /** The name of a policy against deletions, and of its binding. */
+  readonly policyToCopy: string | undefined;
   /** Whether this process runs in a Pod of the cluster that it manages. */
   readonly inCluster: boolean;
 }
@@ -213,6 +221,7 @@ export function readSettings(
     fencesDeadNodes:
       oneOf("fence-dead-nodes", read("fence-dead-nodes") ?? "false", ["true", "false"]) === "true",
     fenceDelayMs: durationOf("fence-delay", read("fence-delay") ?? "0"),
+    policyToCopy: read("copy-policy"),
     inCluster,
   };
 }

@@ -15,9 +15,9 @@ const crds = [
   "crd/objectbucketclaims.objectbucket.io",
 ];
 
-/** What the API server answers to a deletion, which it does not carry out. */
+/** What the API server answers to a deletion, which it does not carry out. Flags may follow the name. */
 const tryToDelete = ({ kubectl }: HelmBench, object: string) =>
-  kubectl(["delete", object, "--dry-run=server"]).then(
+  kubectl(["delete", ...object.split(" "), "--dry-run=server"]).then(
     () => "allowed",
     (error: unknown) => String(error),
   );
@@ -88,6 +88,70 @@ test("the policy keeps a cluster's namespace and the CRDs until the CephCluster 
     await shell("kubectl delete -f manifests/crds.yaml");
     for (const object of ["namespace/rook-ceph", "namespace/other"])
       expect(await tryToDelete(bench, object)).toBe("allowed");
+  }));
+
+test("the policy keeps the daemons' accounts, and refuses a deletion in the foreground until the user gives up the data", () =>
+  withHelmBench(3, async (bench) => {
+    const { shell, kubectl } = bench;
+    const inForeground = (object: string) => `${object} --cascade=foreground`;
+    const accounts = ["default", "mgr", "osd"].map((name) => `serviceaccount/rook-ceph-${name}`);
+    const permissions = ["role", "rolebinding"].map((kind) => `${kind}/rook-ceph-osd-key-rotation`);
+    const cluster = "cephcluster/rook-ceph";
+    const filesystem = "cephfilesystem/myfs";
+    const store = "cephobjectstore/my-store";
+    await shell("kubectl create -f manifests/crds.yaml -f manifests/common.yaml");
+    await whenCrdsAreEstablished(kubectl);
+    await shell(
+      `cd manifests; kubectl create -f protection.yaml -f cluster.yaml
+       cd examples; kubectl create -f filesystem.yaml -f object-store.yaml -f pool.yaml
+       kubectl -n default create serviceaccount rook-ceph-osd`,
+    );
+
+    await expectAnswer(
+      bench,
+      [...accounts, ...permissions],
+      "CephCluster rook-ceph/rook-ceph needs",
+    );
+    await expectAnswer(bench, [cluster, filesystem, store].map(inForeground), "would stop the");
+    const harmless = [
+      cluster,
+      filesystem,
+      store,
+      `${cluster} --cascade=orphan`,
+      inForeground("cephblockpool/images"),
+      "serviceaccount/rook-ceph-system",
+      "serviceaccount/rook-ceph-osd --namespace=default",
+    ];
+    await expectAnswer(bench, harmless, "allowed");
+
+    await kubectl(["annotate", cluster, filesystem, "rook.io/force-deletion=true"]);
+    await expectAnswer(bench, [inForeground(filesystem)], "allowed");
+    await expectAnswer(bench, [cluster, store].map(inForeground), "would stop the");
+
+    const spec = { cleanupPolicy: { confirmation: "yes-really-destroy-data" } };
+    await kubectl(["patch", cluster, "--type=merge", "-p", JSON.stringify({ spec })]);
+    await expectAnswer(bench, [cluster, store].map(inForeground), "allowed");
+    await expectAnswer(bench, accounts, " needs ");
+
+    await kubectl(["delete", cluster]);
+    await expectAnswer(bench, [...accounts, ...permissions], "allowed");
+  }));
+
+test("the operator may write the copy of the policy, and no other policy", () =>
+  withHelmBench(3, async ({ shell, kubectl }) => {
+    const applyAs = (name: string) =>
+      shell(
+        `sed s/keep-ceph.rook-ceph/${name}/ manifests/protection.yaml |
+         kubectl apply --server-side --as=system:serviceaccount:rook-ceph:rook-ceph-system -f -`,
+      );
+    await shell("cd manifests; kubectl create -f crds.yaml -f common.yaml -f protection-copy.yaml");
+    await whenCrdsAreEstablished(kubectl);
+
+    await eventually("the API server knows the CRDs", () => applyAs("keep-ceph.rook-ceph.copy"), {
+      seconds: 90,
+    });
+
+    await expect(applyAs("keep-ceph.rook-ceph")).rejects.toThrow("forbidden");
   }));
 
 test("the chart's policy keeps the release's namespace, also while the CephCluster outlives the release", () =>

@@ -22,6 +22,7 @@ const files = {
   operator: textOf("operator"),
   fencing: textOf("fencing"),
   protection: textOf("protection"),
+  protectionCopy: textOf("protection-copy"),
   crds: "kind: CephCrds\n",
   csiCrds: "kind: CsiCrds\n",
 };
@@ -32,19 +33,45 @@ const image = ["--image", "jackdaw/operator:dev"];
 
 describe("jackdaw manifests", () => {
   test.each([
-    [image, ["csiCrds", "crds", "common", "operator", "csi", "protection"]],
+    [image, ["csiCrds", "crds", "common", "protectionCopy", "operator", "csi", "protection"]],
     [
       [...image, "--no-csi", "--no-protection"],
       ["crds", "common", "operator"],
     ],
     [
       [...image, "--no-csi=false", "--bucket-claims"],
-      ["csiCrds", "crds", "common", "bucketClaims", "operator", "csi", "protection"],
+      [
+        "csiCrds",
+        "crds",
+        "common",
+        "bucketClaims",
+        "protectionCopy",
+        "operator",
+        "csi",
+        "protection",
+      ],
     ],
     [["--crds"], ["csiCrds", "crds"]],
     [["--crds", "--no-csi", ...image], ["crds"]],
   ] as const)("%j prints the objects of %j", (args, names) => {
-    expect(printed(...args)).toEqual(names.flatMap((name) => objectsIn(files[name])));
+    const variable = "            - { name: JACKDAW_COPY_POLICY, value: keep-ceph.rook-ceph }\n";
+    const copying = files.operator.replace(/^ +ports:$/m, `${variable}$&`);
+    const texts = args.some((each) => each === "--no-protection")
+      ? files
+      : { ...files, operator: copying };
+
+    expect(printed(...args)).toEqual(names.flatMap((name) => objectsIn(texts[name])));
+  });
+
+  test("lets the operator of another namespace copy the policy of that namespace", () => {
+    const objects = printed(...image, "--namespace", "storage");
+    const name = "keep-ceph.storage";
+
+    expect(objects.filter(({ metadata }) => metadata?.name === name).slice(0, 2)).toMatchObject([
+      { rules: [{ resourceNames: [name] }, { resourceNames: [`${name}.copy`] }] },
+      { roleRef: { name }, subjects: [{ namespace: "storage" }] },
+    ]);
+    expect(JSON.stringify(objects)).toContain(`"JACKDAW_COPY_POLICY","value":"${name}"`);
   });
 
   test("--fence-dead-nodes turns the setting on, and limits the operator of that namespace to its taint", () => {

@@ -1,20 +1,37 @@
 import { parseAllDocuments, stringify } from "yaml";
-import { type ConfigMap, type KubeObject, keyOf } from "../../../library/kube/index.ts";
+import {
+  type ConfigMap,
+  type Deployment,
+  type KubeObject,
+  keyOf,
+} from "../../../library/kube/index.ts";
 import type { Driver } from "../../../operator/csi/observe/drivers.ts";
 import { fenceToleration } from "../../../operator/csi/observe/out-of-service.ts";
+import { names } from "../../../operator/daemons/names.ts";
 import { configName } from "../../settings/operator-config.ts";
 import type { ManifestOptions } from "./read-options.ts";
 
 /** The texts of the files in manifests/ that make up an installation. */
 export type ManifestFiles = Readonly<
   Record<
-    "bucketClaims" | "common" | "crds" | "csi" | "csiCrds" | "fencing" | "operator" | "protection",
+    | "bucketClaims"
+    | "common"
+    | "crds"
+    | "csi"
+    | "csiCrds"
+    | "fencing"
+    | "operator"
+    | "protection"
+    | "protectionCopy",
     string
   >
 >;
 
-/** The namespace and the policies that these files name. */
-const inFiles = { namespace: "rook-ceph", policy: /^(keep-ceph|fence-nodes)\.rook-ceph$/ } as const;
+/** The namespace that these files name, and the names of their policies, which contain it. */
+const inFiles = {
+  namespace: "rook-ceph",
+  policy: /^(keep-ceph|fence-nodes)\.rook-ceph(?=$|\.copy$)/,
+} as const;
 
 /** The command does not read the cluster, so it cannot keep the tolerations that a user has set. */
 const tolerationsWarning = `# spec.nodePlugin.tolerations replaces the list in an existing Driver, and overrides that of the
@@ -44,6 +61,7 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
     files.common,
     ...(hasBucketClaims ? [files.bucketClaims] : []),
     ...(hasFencing ? [files.fencing] : []),
+    ...(hasProtection ? [files.protectionCopy] : []),
     files.operator,
     ...(hasCsi ? [files.csi] : []),
   ];
@@ -53,7 +71,8 @@ export function renderManifests(files: ManifestFiles, options: ManifestOptions):
   const objects = texts
     .flatMap((text) => parseAllDocuments(text))
     .map((document) => document.toJS() as KubeObject)
-    .map((object) => (hasFencing ? withFenceToleration(withFencing(object)) : object));
+    .map((object) => (hasFencing ? withFenceToleration(withFencing(object)) : object))
+    .map((object) => (hasProtection ? withPolicyCopy(object) : object));
   const written = publishedImage(files) ?? unpublished;
   const replace = (key: unknown, value: unknown) => {
     if (key === "namespace" && value === inFiles.namespace) return namespace;
@@ -83,7 +102,8 @@ function renamed(object: KubeObject, namespace: string): KubeObject {
     return named(name.replace(inFiles.namespace, namespace));
   // Applying a binding replaces its subjects. Under the same name, a second installation would take
   // the permissions of the first.
-  if (object.kind === "ClusterRoleBinding") return named(`${name}.${namespace}`);
+  if (object.kind === "ClusterRoleBinding" && !inFiles.policy.test(name))
+    return named(`${name}.${namespace}`);
   return object;
 }
 
@@ -95,6 +115,18 @@ function withFencing(
   return isConfig
     ? { ...object, data: { ...object.data, JACKDAW_FENCE_DEAD_NODES: "true" } }
     : object;
+}
+
+/**
+ * Names the policy to copy, if the object is the operator's Deployment. A new variable restarts the
+ * operator, and a new key in its ConfigMap would not.
+ */
+function withPolicyCopy(object: KubeObject): KubeObject {
+  if (object.kind !== "Deployment" || object.metadata.name !== names.operator) return object;
+  const deployment = structuredClone(object) as Deployment;
+  const [container] = deployment.spec?.template.spec?.containers ?? [];
+  container?.env?.push({ name: "JACKDAW_COPY_POLICY", value: `keep-ceph.${inFiles.namespace}` });
+  return deployment;
 }
 
 /** Lets the node plugin stay on a fenced node, if the object is a Driver. */

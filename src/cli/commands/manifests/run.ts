@@ -6,6 +6,7 @@ import csiCrds from "../../../../manifests/csi-crds.yaml" with { type: "text" };
 import fencing from "../../../../manifests/fencing.yaml" with { type: "text" };
 import operator from "../../../../manifests/operator.yaml" with { type: "text" };
 import protection from "../../../../manifests/protection.yaml" with { type: "text" };
+import protectionCopy from "../../../../manifests/protection-copy.yaml" with { type: "text" };
 import { type ManifestFlags, readManifestOptions } from "./read-options.ts";
 import { publishedImage, renderManifests } from "./render.ts";
 
@@ -14,6 +15,16 @@ import { publishedImage, renderManifests } from "./render.ts";
  * the operator's image. @throws SettingsError
  */
 export function runManifests(flags: ManifestFlags): string {
-  const files = { bucketClaims, common, crds, csi, csiCrds, fencing, operator, protection };
+  const files = {
+    bucketClaims,
+    common,
+    crds,
+    csi,
+    csiCrds,
+    fencing,
+    operator,
+    protection,
+    protectionCopy,
+  };
   return renderManifests(files, readManifestOptions(flags, publishedImage(files)));
 }

@@ -137,6 +137,7 @@ export async function runOperator(
     },
     namespace: settings.namespace,
     watchNamespace: settings.watchNamespace,
+    policyToCopy: settings.policyToCopy,
     cephPatienceMs: usesLibrados ? 300 : 10_000,
     health: {
       port: settings.healthPort,

@@ -45,9 +45,9 @@ export function authorizedKube(kube: FakeKube, user: string): FakeKube {
     apply: async (kind, object, options) => {
       const { namespace, name = "" } = object.metadata;
       check("patch", kind, { ...placeOf(object), subresource: options.subresource });
-      // an apply that creates an object also requires the verb create
+      // an apply that creates an object also requires the verb create, for which it has a name
       const key = namespace === undefined ? { name } : { namespace, name };
-      if (store.get(store.resource(kind), key) === undefined) check("create", kind, { namespace });
+      if (store.get(store.resource(kind), key) === undefined) check("create", kind, key);
       return kube.apply(kind, object, options);
     },
     mergePatch: async (kind, key, patch, options) => {

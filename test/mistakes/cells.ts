@@ -3,23 +3,37 @@ import { deepFreeze } from "../../src/library/kube/cache/deep-freeze.ts";
 import { fieldsOf, type SimObject } from "../../src/library/simkube/api/sim-object.ts";
 import type { CrashWorldState } from "../crash/crash-world.ts";
 import { fill, type Possession, watchPossessions } from "./data.ts";
-import { type Installation, objectsOf } from "./installations.ts";
-import { isProtection } from "./protection.ts";
+import { cephNamespace, type Installation, objectsOf, partsOf } from "./installations.ts";
+import { isProtection, removeProtection } from "./protection.ts";
+import {
+  deleteCephPods,
+  type HandedOutKey,
+  isValid,
+  listHandedOutKeys,
+  watchService,
+} from "./service.ts";
 import { createMissing, deleteObject, findObject } from "./user.ts";
 import { createWorld, type World } from "./world.ts";
 
-const mistakes = ["delete", "foreground", "rename"] as const;
+/** Helm and Flux rename by creating the new object first. Argo CD prunes first. */
+const mistakes = ["delete", "foreground", "rename", "prune-and-rename"] as const;
 
 export interface Cell {
   readonly installation: Installation;
   readonly protection: "protected" | "unprotected";
   readonly mistake: (typeof mistakes)[number];
-  /** The kind and name of an object, or `allCrds`. */
+  /** The kind and name of an object, or one of `allCrds`, `allOfOperator` and `allStorage`. */
   readonly target: string;
 }
 
 /** As with `kubectl delete -f crds.yaml`. */
 export const allCrds = "all CRDs";
+/** As with `kubectl delete` of what has installed the operator, or `helm uninstall rook-ceph`. */
+export const allOfOperator = "all of the operator";
+/** As with `kubectl delete` of the cluster's files, or `helm uninstall rook-ceph-cluster`. */
+export const allStorage = "all storage";
+
+const isRename = (mistake: Cell["mistake"]) => mistake.endsWith("rename");
 
 export const titleOf = ({ installation, protection, mistake, target }: Cell): string =>
   `${installation} ${protection} ${mistake} ${target}`;
@@ -44,9 +58,10 @@ export function cellsOf(installation: Installation): Cell[] {
   return (["protected", "unprotected"] as const).flatMap((protection) => {
     const applied = appliedIn({ installation, protection });
     const renamable = applied.filter((each) => !isCrd(each)).map(nameOf);
-    const deletable = [...[...applied, ...objectBucketsOf(applied)].map(nameOf), allCrds];
+    const single = [...applied, ...objectBucketsOf(applied)].map(nameOf);
+    const deletable = [...single, allCrds, allOfOperator, allStorage];
     return mistakes.flatMap((mistake) =>
-      (mistake === "rename" ? renamable : deletable).map(
+      (isRename(mistake) ? renamable : deletable).map(
         (target): Cell => ({ installation, protection, mistake, target }),
       ),
     );
@@ -86,21 +101,26 @@ async function installedWorld({ installation, protection }: Cell): Promise<World
   const state = saved.get(installation) ?? install(installation);
   saved.set(installation, state);
   const world = createWorld(await state);
-  if (protection === "unprotected")
-    for (const object of objectsOf(installation).filter(isProtection))
-      deleteObject(world.sim.store, object);
+  if (protection === "unprotected") removeProtection(world.sim.store);
   await world.runFor(1000);
   return world;
 }
 
 function targetsOf(cell: Cell): SimObject[] {
   const applied = appliedIn(cell);
-  const targets =
-    cell.target === allCrds
-      ? applied.filter(isCrd)
-      : [...applied, ...objectBucketsOf(applied)].filter((each) => nameOf(each) === cell.target);
-  if (targets.length === 0) throw new Error(`The installation has no ${cell.target}`);
-  return targets;
+  const { operator, storage } = partsOf(cell.installation);
+  const isKeptByHelm = ({ metadata }: SimObject) =>
+    cell.installation === "charts" && metadata.annotations?.["helm.sh/resource-policy"] === "keep";
+  const removedWith = (part: readonly SimObject[]) =>
+    applied.filter((each) => part.includes(each) && !isKeptByHelm(each));
+  if (cell.target === allCrds) return applied.filter(isCrd);
+  if (cell.target === allOfOperator) return removedWith(operator);
+  if (cell.target === allStorage) return removedWith(storage);
+  const target = [...applied, ...objectBucketsOf(applied)].filter(
+    (each) => nameOf(each) === cell.target,
+  );
+  if (target.length === 0) throw new Error(`The installation has no ${cell.target}`);
+  return target;
 }
 
 const renamed = (object: SimObject): SimObject => ({
@@ -108,21 +128,32 @@ const renamed = (object: SimObject): SimObject => ({
   metadata: { ...object.metadata, name: `new-${object.metadata.name}` },
 });
 
-/** Makes the mistake, and returns the objects that the user's files contain afterwards. */
-async function makeMistake(world: World, cell: Cell): Promise<readonly SimObject[]> {
+/** The objects that the user's files contain after the mistake. */
+function filesOf(cell: Cell): SimObject[] {
+  const toRename = isRename(cell.mistake) ? targetsOf(cell) : [];
+  return appliedIn(cell).map((each) => (toRename.includes(each) ? renamed(each) : each));
+}
+
+/** Makes the mistake. If a deletion is refused, the user tries the whole command once more. */
+async function makeMistake(world: World, cell: Cell): Promise<{ readonly isRefused: boolean }> {
   const { store } = world.sim;
-  const targets = targetsOf(cell);
-  const isRenamed = (object: SimObject) => cell.mistake === "rename" && targets.includes(object);
-  const files = appliedIn(cell).map((each) => (isRenamed(each) ? renamed(each) : each));
+  const how = cell.mistake === "foreground" ? "Foreground" : "Background";
+  const deleteTargets = () => targetsOf(cell).map((target) => deleteObject(store, target, how));
   if (cell.mistake === "rename") {
-    // Helm, Flux and Argo CD create the new object first, and then prune the previous one
-    const refusals = createMissing(store, files);
+    const refusals = createMissing(store, filesOf(cell));
     if (refusals.length > 0) throw new Error(`The rename has failed: ${refusals.join("; ")}`);
     await world.runFor(1000);
   }
-  for (const target of targets)
-    deleteObject(store, target, cell.mistake === "foreground" ? "Foreground" : "Background");
-  return files;
+  const isRefused = deleteTargets().includes("refused");
+  if (isRefused) {
+    await world.runFor(pauseMs);
+    deleteTargets();
+  }
+  if (cell.mistake === "prune-and-rename") {
+    await world.runFor(pauseMs);
+    createMissing(store, filesOf(cell));
+  }
+  return { isRefused };
 }
 
 /**
@@ -132,50 +163,105 @@ async function makeMistake(world: World, cell: Cell): Promise<readonly SimObject
 function isGivenUp(cell: Cell, { claim }: Possession): boolean {
   return targetsOf(cell).some(({ kind, metadata, spec }) => {
     if (kind === "Namespace") return claim?.startsWith(`${metadata.name}/`) === true;
-    const keepsBucket = cell.mistake === "rename" && fieldsOf(spec)["bucketName"] !== undefined;
+    const keepsBucket = isRename(cell.mistake) && fieldsOf(spec)["bucketName"] !== undefined;
     return (
       kind.endsWith("Claim") && claim === `${metadata.namespace}/${metadata.name}` && !keepsBucket
     );
   });
 }
 
-/** Longer than the deletion of a namespace, and than the delay of each retry. */
-const reactionMs = 90_000;
+const daemonAccounts = ["rook-ceph-default", "rook-ceph-mgr", "rook-ceph-osd"];
+
+/**
+ * From when on Ceph must serve again. Only the policy can keep what Kubernetes needs for a Pod: the
+ * files bring back a deleted account, and a deleted namespace needs `jackdaw recover`.
+ */
+function whenServed(cell: Cell): "always" | "afterApplying" | "never" {
+  if (cell.protection === "protected") return "always";
+  const targets = targetsOf(cell).map(nameOf);
+  if (targets.includes(`Namespace ${cephNamespace}`)) return "never";
+  if (!daemonAccounts.some((name) => targets.includes(`ServiceAccount ${name}`))) return "always";
+  return isRename(cell.mistake) ? "never" : "afterApplying";
+}
+
+/** Whether the user has deleted the claim or S3 user of this key, alone or with its namespace. */
+function isRevoked(cell: Cell, { holder }: HandedOutKey): boolean {
+  return targetsOf(cell).some(({ kind, metadata: { namespace, name } }) =>
+    kind === "Namespace"
+      ? name !== cephNamespace && holder.includes(` ${name}/`)
+      : holder === `${kind} ${namespace}/${name}`,
+  );
+}
+
+/** A revoked key must be invalid, and each key that a Secret still offers must be valid. */
+function complainOfKeys(world: World, cell: Cell, before: readonly HandedOutKey[]): string[] {
+  const revoked = before.filter((key) => isRevoked(cell, key));
+  return [
+    ...revoked
+      .filter((key) => isValid(world, key))
+      .map(({ holder }) => `the revoked key of ${holder} is valid`),
+    ...listHandedOutKeys(world)
+      .filter((key) => !isValid(world, key))
+      .map(({ holder }) => `the key of ${holder} is invalid`),
+  ];
+}
+
+/** Between two commands of a user, or two phases of a sync. */
+const pauseMs = 30_000;
+
+/**
+ * The time in which stopped daemons must be back. It is also longer than the deletion of a
+ * namespace, and than the delay of each retry.
+ */
+const reactionMs = 120_000;
 
 export interface Outcome {
   /** The lost data that the user has given up. */
   readonly givenUp: readonly string[];
-  /** Whether an object that the user has deleted still exists, and is not being deleted. */
+  /** Whether a policy has refused a deletion. */
   readonly isRefused: boolean;
-  /** All other losses, and failures of the operator's process. */
+  /** All other losses, outages, wrong keys, and failures of the operator's process. */
   readonly complaints: readonly string[];
 }
 
 /**
  * Makes the mistake, and lets the operator react. Two hours later, a new operator looks at the
- * cluster; then the user applies the files again, as a GitOps tool does by itself.
+ * cluster, and each Pod of Ceph is deleted. Then the user applies the files again, as a GitOps tool
+ * does by itself.
  */
 export async function outcomeOf(cell: Cell): Promise<Outcome> {
   const world = await installedWorld(cell);
-  const { store } = world.sim;
   const losses = watchPossessions(world);
-  const files = await makeMistake(world, cell);
-  const isRefused = targetsOf(cell)
-    .flatMap((each) => findObject(store, each) ?? [])
-    .some(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const outages = watchService(world);
+  const keys = listHandedOutKeys(world);
+  const complaints: string[] = [];
+  const served = whenServed(cell);
+  const demandService = (when: string) =>
+    complaints.push(...outages().map((what) => `${what} is not served ${when}`));
+
+  const { isRefused } = await makeMistake(world, cell);
   // not until the world is at rest: without a CRD or a permission, the operator retries for ever
   await world.runFor(reactionMs);
+  if (served === "always") demandService("after the mistake");
+  if (served !== "never") complaints.push(...complainOfKeys(world, cell, keys));
+
   await world.skip(7_200_000);
+  deleteCephPods(world);
   await world.runFor(reactionMs);
-  createMissing(store, files);
+  if (served === "always") demandService("with new Pods");
+
+  createMissing(world.sim.store, filesOf(cell));
   await world.runFor(reactionMs);
+  if (served !== "never") demandService("after the files were applied");
   world.stop();
+
   const lost = Map.groupBy(losses(), (each) => isGivenUp(cell, each));
   return {
     givenUp: (lost.get(true) ?? []).map(({ what }) => what),
     isRefused,
     complaints: [
       ...(lost.get(false) ?? []).map(({ what }) => `${what} is lost`),
+      ...complaints,
       ...world.violations(),
     ],
   };

@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { allCrds, type Cell, cellsOf, outcomeOf, titleOf } from "./cells.ts";
+import { allCrds, allOfOperator, type Cell, cellsOf, outcomeOf, titleOf } from "./cells.ts";
 
 const timeoutMs = 120_000;
 
@@ -22,7 +22,7 @@ const someCells = [
 ];
 
 test.each(someCells.map((cell) => [titleOf(cell), cell] as const))(
-  "a single mistake loses no data: %s",
+  "a single mistake loses no data, and stops no storage: %s",
   async (_, cell) => {
     expect(cellsOf(cell.installation)).toContainEqual(cell);
     expect(await outcomeOf(cell)).toEqual({ isRefused: false, givenUp: [], complaints: [] });
@@ -30,10 +30,15 @@ test.each(someCells.map((cell) => [titleOf(cell), cell] as const))(
   timeoutMs,
 );
 
-test.each(["Namespace rook-ceph", "CustomResourceDefinition objectbucketclaims.objectbucket.io"])(
-  "the protection refuses the deletion of %s",
-  async (target) => {
-    const outcome = await outcomeOf(cellOf("delete", target, "protected"));
+test.each([
+  ["delete", "Namespace rook-ceph"],
+  ["delete", "CustomResourceDefinition objectbucketclaims.objectbucket.io"],
+  ["delete", allOfOperator],
+  ["foreground", "CephCluster rook-ceph"],
+] as const)(
+  "the protection refuses twice: %s %s",
+  async (mistake, target) => {
+    const outcome = await outcomeOf(cellOf(mistake, target, "protected"));
 
     expect(outcome).toEqual({ isRefused: true, givenUp: [], complaints: [] });
   },

@@ -36,4 +36,22 @@ export const mutants = [
     test,
     named: "rename CephBlockPool",
   },
+  {
+    name: "mistake-in-the-foreground-stops-ceph",
+    what: "a blocked deletion in the foreground leaves the daemons deleted",
+    file: "src/operator/reconciler/deletion/foreground.ts",
+    find: "await removeFinalizer(kube, kind, object, finalizer);",
+    put: "",
+    test,
+    named: "unprotected foreground CephCluster",
+  },
+  {
+    name: "mistake-twice-passes-the-policy",
+    what: "a second deletion of the installation meets no policy",
+    file: "src/operator/reconciler/deletion/copy-policy.ts",
+    find: "policyName: metadata.name",
+    put: "policyName: name",
+    test,
+    named: "refuses twice.* all of the operator",
+  },
 ];

@@ -137,7 +137,10 @@ describe("the former mons", () => {
 });
 
 describe("the Jobs run", () => {
-  function node(name: string, { ready = "True", isTainted = false, os = "linux" } = {}): Stored<Node> {
+  function node(
+    name: string,
+    { ready = "True", isTainted = false, os = "linux" } = {},
+  ): Stored<Node> {
     const labels = { "kubernetes.io/hostname": name, "kubernetes.io/os": os };
     return {
       apiVersion: "v1",

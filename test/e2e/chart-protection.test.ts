@@ -24,9 +24,30 @@ describe("the objects of the chart rook-ceph-cluster", () => {
     const objects = await renderChart("rook-ceph-cluster", "-f", values, `--set=${settings}`);
 
     const policies = objects
-      .filter(({ kind }) => /^Ceph|Class$|^ConfigMap$/.test(kind))
+      .filter(({ kind }) => /^Ceph|Class$|^ConfigMap$/.test(kind) && kind !== "CephObjectStoreUser")
       .map(({ metadata }) => metadata.annotations?.["helm.sh/resource-policy"]);
     expect([...new Set(policies)]).toEqual(expected);
+  });
+
+  test.each([
+    [
+      null,
+      {
+        "argocd.argoproj.io/sync-options": "Delete=false",
+        "helm.sh/resource-policy": "keep-on-uninstall",
+      },
+    ],
+    [false, undefined],
+  ])("let an S3 user be pruned, with keepStorage %j", async (keepStorage, annotations) => {
+    const cephObjectStoreUsers = [{ name: "a", spec: { store: "ceph-objectstore" } }];
+
+    const objects = await renderValues("rook-ceph-cluster", { keepStorage, cephObjectStoreUsers });
+
+    expect(objects["CephObjectStoreUser a"]?.metadata).toEqual({
+      name: "a",
+      namespace: "rook-ceph",
+      annotations,
+    });
   });
 
   test.each([{}, { keepStorage: "", deletionProtection: null }])(

@@ -80,6 +80,14 @@ argocd.argoproj.io/sync-options: Prune=false,Delete=false
 {{- end }}
 
 {{- /*
+An annotation that tells which values a custom resource has got from Helm: `list $root $content`. The resource itself does not tell, because
+the API server drops its unknown fields and adds defaults. Only Helm can adopt a resource, so `helm template` and Argo CD get no annotation.
+*/}}
+{{- define "common.checksum" }}
+{{- if include "common.knowsKinds" (first .) }}ceph.rook.io/values-checksum: {{ last . | toJson | sha256sum | trunc 16 | quote }}{{ end }}
+{{- end }}
+
+{{- /*
 The spec of a PrometheusRule: `groups` with the user's `overrides`. An expression that sets the label `namespace` itself gets that of the
 release in `root`.
 */}}

@@ -191,11 +191,15 @@ wait for it. Their first Pods would pull other images, and keep their Leases for
 {{- include "common.addDriverDefaults" (dict "spec" $spec "defaults" $defaults) }}
 {{- include "common.addLeases" (dict "root" $.root "namespace" $.namespace "specs" $.specs "name" (base $key) "spec" $spec) }}
 {{- end }}
+{{- $metadata := merge (dict "name" (base $key) "namespace" $.namespace) (deepCopy $.marks) }}
+{{- if dig "annotations" "helm.sh/resource-policy" "" $metadata }}
+{{- $_ := merge $metadata.annotations (include "common.checksum" (list $.root $spec) | fromYaml) }}
+{{- end }}
 ---
 apiVersion: csi.ceph.io/v1
 kind: {{ dir $key }}
 metadata:
-  {{- merge (dict "name" (base $key) "namespace" $.namespace) $.marks | toYaml | nindent 2 }}
+  {{- toYaml $metadata | nindent 2 }}
 spec:
   {{- toYaml $spec | nindent 2 }}
 {{- end }}

@@ -72,9 +72,22 @@ joins the user's, unless those say how to prune.
 {{- toYaml $annotations }}
 {{- end }}
 
+{{- /*
+The annotations of an S3 user. A user that leaves the values must lose its keys, but a mistaken uninstall should end no key. An upgrade or a
+rollback deletes an object unless its policy is `keep`, and an uninstall deletes only the objects that have no policy at all.
+*/}}
+{{- define "cluster.keptOnUninstall" }}
+{{- if include "cluster.keptByHelm" . -}}
+helm.sh/resource-policy: keep-on-uninstall
+argocd.argoproj.io/sync-options: Delete=false
+{{- end }}
+{{- end }}
+
 {{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`, with optional `labels` and `annotations`. */}}
 {{- define "cluster.object" }}
 {{- $annotations := include "cluster.withProtection" (list .root .annotations) | fromYaml }}
+{{- if eq .kind "CephObjectStoreUser" }}{{ $annotations = include "cluster.keptOnUninstall" .root | fromYaml }}{{ end }}
+{{- $_ := merge $annotations (include "common.checksum" (list .root (list .labels $annotations .spec)) | fromYaml) }}
 ---
 apiVersion: ceph.rook.io/v1
 kind: {{ .kind }}

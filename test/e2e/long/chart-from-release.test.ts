@@ -144,10 +144,17 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
       const classes = Object.keys(await bench.list("storageclasses")).map((name) =>
         kept(name, { "argocd.argoproj.io/sync-options": "Prune=false" }),
       );
+      const accounts = ["default", "mgr", "osd", "rgw", "nvmeof"].map((name) =>
+        kept(`rook-ceph-${name}`, {
+          "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+        }),
+      );
       expect(await volumeObjects(bench)).toEqual({
         ...before,
+        "rook-ceph-cluster-inventory": expect.anything(),
         ...Object.fromEntries([
           ...classes,
+          ...accounts,
           kept("rook-config-override", { "ceph.rook.io/kept-by": "keepStorage" }),
         ]),
         ...withDefaults("rook-ceph.rbd.csi.ceph.com"),

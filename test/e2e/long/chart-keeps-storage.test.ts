@@ -2,7 +2,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, type HelmVersion, helmPrograms, helmVersions } from "../support/helm.ts";
-import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
+import { type HelmBench, remedyIn, withHelmBench } from "../support/helm-bench.ts";
 import { commandsOf, filledIn } from "../support/reader.ts";
 
 const release = ["rook-ceph-cluster", chart("rook-ceph-cluster")];
@@ -29,7 +29,12 @@ const withCrds = (
     await shell("kubectl create -f manifests/crds.yaml");
     await whenCrdsAreEstablished(kubectl);
     await use(bench, () =>
-      kubectl(["get", resources, "--output=custom-columns=:metadata.name,:metadata.uid"]),
+      kubectl([
+        "get",
+        resources,
+        "--field-selector=metadata.name!=rook-ceph-cluster-inventory",
+        "--output=custom-columns=:metadata.name,:metadata.uid",
+      ]),
     );
   });
 
@@ -98,7 +103,7 @@ test.each([
 test.each(helmVersions)(
   "Helm %i deletes the storage of a release that confirms the clean-up, and its notes report the pending deletion",
   (version) =>
-    withCrds(version, async ({ helm, kubectl, list }) => {
+    withCrds(version, async ({ helm, kubectl, list, shell }) => {
       const warning = "The CephCluster rook-ceph is being deleted";
       const confirm = "--set=cephClusterSpec.cleanupPolicy.confirmation=yes-really-destroy-data";
       await helm(["install", ...release]);
@@ -111,6 +116,8 @@ test.each(helmVersions)(
       expect(await list("cephblockpools,cephfilesystems,cephobjectstores,storageclasses")).toEqual(
         {},
       );
+      // Helm 3 does not take the confirmation out of the CephCluster by itself
+      if (version === 3) await shell(await helm(["install", ...release]).catch(remedyIn));
       const notes = await helm(["install", ...release]);
       expect(notes).toContain(warning);
       expect(notes).not.toContain("The operator creates the Ceph cluster");
@@ -161,7 +168,7 @@ test.each(helmVersions)(
         await helm(["upgrade", ...release, ...flags]);
         return Object.keys(
           (await list("cephblockpools"))["ceph-blockpool"]?.metadata.annotations ?? {},
-        ).filter((name) => !name.startsWith("meta.helm.sh/"));
+        ).filter((name) => !/^meta.helm.sh|checksum$/.test(name));
       };
       const both = ["argocd.argoproj.io/sync-options", "helm.sh/resource-policy"];
 

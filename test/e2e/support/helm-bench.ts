@@ -157,6 +157,13 @@ async function prepareServers(folder: string): Promise<readonly string[][]> {
   ];
 }
 
+/** The commands of kubectl that a chart prints when it refuses. Throws any other error again. */
+export function remedyIn(error: unknown): string {
+  const commands = String(error).match(/^kubectl .*$/gm);
+  if (commands === null) throw error;
+  return commands.join("\n");
+}
+
 /** A port of the loopback interface on which nothing listens now. */
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");

@@ -36,6 +36,8 @@ const alone = [
   "chart-new-defaults",
   "chart-newer-rook",
   "chart-pages",
+  "chart-patches",
+  "chart-second-day",
   "chart-small",
   "chart-surroundings",
   "check-rendered",

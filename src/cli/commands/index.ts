@@ -235,7 +235,7 @@ export const commands = {
     group: "Install and run",
     summary: "check an installation, or manifests without a cluster",
     details:
-      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, drivers, snapshots, kernels and nodes. With -f, it checks files that contain objects or Helm values; see docs/install/check-manifests.md. It changes nothing. The exit code is 2 if a check fails, and 1 if the command cannot run the checks.",
+      "Before and after an installation, it checks Kubernetes, Rook, CRDs, permissions, Pod Security, the protection against deletions, what Helm no longer manages, drivers, snapshots, kernels and nodes. With -f, it checks files that contain objects or Helm values; see docs/install/check-manifests.md. It changes nothing. The exit code is 2 if a check fails, and 1 if the command cannot run the checks.",
     flags: {
       filename: {
         short: "f",

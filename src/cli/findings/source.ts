@@ -35,6 +35,34 @@ export function sourceOf({
   return sources.find(([, name]) => name)?.join(" ");
 }
 
+/** The Helm release that has installed an object, also if Flux runs Helm. */
+export function helmReleaseOf({
+  metadata: { annotations = {} },
+}: KubeObject): { readonly namespace: string; readonly name: string } | undefined {
+  const namespace = annotations["meta.helm.sh/release-namespace"];
+  const name = annotations["meta.helm.sh/release-name"];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
+}
+
+/** Whether a user runs Helm for this object, and not Flux. */
+export const isOfHelm = (object: KubeObject): boolean =>
+  helmReleaseOf(object) !== undefined &&
+  object.metadata.labels?.["helm.toolkit.fluxcd.io/name"] === undefined;
+
+/**
+ * How Helm creates the missing objects of the release that contains `object`; undefined unless the
+ * user runs Helm for it. Helm refuses objects that kubectl has created, and Helm 4 fields that
+ * kubectl has changed. No object tells where its chart is.
+ */
+export function adviseHelmUpgrade(object: KubeObject | undefined): Advice | undefined {
+  const release = object !== undefined && isOfHelm(object) ? helmReleaseOf(object) : undefined;
+  if (release === undefined) return undefined;
+  return advise(
+    `upgrade Helm's release ${release.name}, with its chart in the place of CHART`,
+    command`helm -n ${release.namespace} upgrade ${release.name} CHART --reset-then-reuse-values`,
+  );
+}
+
 /** How to change the spec of an object so that the change lasts. */
 export function adviseEdit(object: KubeObject): Advice {
   const { kind, metadata } = object;

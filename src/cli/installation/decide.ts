@@ -1,6 +1,7 @@
 import {
   type CustomResourceDefinition,
   type Deployment,
+  type KubeObject,
   namespaceOf,
 } from "../../library/kube/index.ts";
 import { fieldsOf } from "../../library/simkube/index.ts";
@@ -12,22 +13,24 @@ import { isJackdaw } from "../../operator/daemons/operator-deployment.ts";
 import { schedulingOf } from "../../operator/daemons/pod/placement.ts";
 import { isReady } from "../../operator/daemons/pod/pods.ts";
 import { isSchedulable } from "../../operator/daemons/pod/schedulable-nodes.ts";
-import { sayCommand } from "../../operator/daemons/trouble/advice.ts";
+import { type Advice, advise, sayCommand } from "../../operator/daemons/trouble/advice.ts";
 import type { HazardCode } from "../../operator/hazards/find-hazards.ts";
 import { sayObjects } from "../../operator/text.ts";
 import { type Fact, known } from "../cluster/fact.ts";
 import type { ObjectHazard } from "../cluster/hazards.ts";
 import { newerCsiWarning, newerRookWarning } from "../compatibility/newer-rook.ts";
 import { type Finding, saySubjects, summaryOf } from "../findings/finding.ts";
+import { adviseHelmUpgrade } from "../findings/source.ts";
 import { driverOnNoNode, provisionerDown } from "../rules/drivers.ts";
 import { proofsOfApplications, provedBy } from "../rules/kernel-proofs.ts";
 import { oldKernelsAmong, plannedMounts } from "../rules/kernels.ts";
-import { helpToInstall, operatorDown, operatorStanding } from "../rules/operator.ts";
+import { adviseInstall, operatorDown, operatorStanding } from "../rules/operator.ts";
 import { explainLackOfRoom, explainRoom, explainShortage } from "./explain-room.ts";
 import type { Installation } from "./observe.ts";
 import { explainRivals, rivalsAmong } from "./rivals.ts";
 import { roomFor, shortagesOf } from "./room.ts";
 import type { Sizes } from "./sizes.ts";
+import { explainUnmanaged, findUnmanaged } from "./unmanaged.ts";
 
 /** One line of `jackdaw check`. A check may have several. */
 export interface Check {
@@ -71,6 +74,22 @@ function verdictOf(finding: Finding): Verdict {
   return say(message, first && sayCommand(first));
 }
 
+/** A problem with its remedy. */
+function withAdvice(problem: Verdict, { text, commands = [] }: Advice): Verdict {
+  const first = commands.find(({ isSound }) => isSound);
+  return {
+    ...problem,
+    message: `${problem.message}; ${text}`,
+    command: first && sayCommand(first),
+  };
+}
+
+/** A problem with what `owner` brings along. If Helm has installed that, Helm has the remedy. */
+function withRemedyOf(owner: KubeObject | undefined, problem: Verdict): Verdict {
+  const advice = adviseHelmUpgrade(owner);
+  return advice === undefined ? problem : withAdvice(problem, advice);
+}
+
 class Unseen extends Error {}
 
 /** Ends a check as `unknown` if there is no answer. */
@@ -87,6 +106,7 @@ const checks = {
   rights,
   podSecurity,
   protection,
+  helm,
   drivers,
   snapshots,
   kernels,
@@ -126,6 +146,13 @@ export function checkInstallation(seen: Installation): Check[] {
 /** Most installations have none, so it has no line for that. */
 function fences(seen: Installation): readonly Verdict[] {
   return need(seen.fences).map((message) => warning(message));
+}
+
+/** A release that manages all its objects has no line. */
+function helm(seen: Installation): readonly Verdict[] {
+  return need(seen.releases)
+    .flatMap(findUnmanaged)
+    .map((object) => warning(explainUnmanaged(object)));
 }
 
 /** A cluster without hazards has no line. */
@@ -240,7 +267,10 @@ function operator(seen: Installation): readonly Verdict[] {
   const standing = operatorStanding(undefined, seen.leader);
   if (standing === "outside") return [ok(`${runsOutside}; ${explainBuild(seen.leader)}`)];
   const isNeeded = need(operators).length === 0 && need(clusters).length > 0;
-  if (isNeeded && standing === "removed") return [failed(`it is not installed; ${helpToInstall}`)];
+  if (isNeeded && standing === "removed")
+    return [
+      withAdvice(failed("it is not installed"), adviseInstall(seen.namespace, need(clusters))),
+    ];
   return [
     isNeeded
       ? warning(
@@ -264,16 +294,22 @@ function crds(seen: Installation): readonly Verdict[] {
   );
   // the operator of a Rook that runs needs its own CRDs
   const remedy = need(seen.operators).every(isJackdaw) ? apply : undefined;
+  // With `crds.enabled: false`, the operator comes from Helm and the CRDs do not.
+  const owner = remedy && isInstalled ? all.find(({ found }) => found)?.found : undefined;
   const problems = [
     deleted.length > 0 &&
       failed(
         `${say(deleted)} are being deleted; remove no finalizer, and read docs/recover/README.md`,
       ),
-    missing.length > 0 && (isInstalled ? failed : warning)(`${say(missing)} are missing`, remedy),
+    missing.length > 0 &&
+      withRemedyOf(owner, (isInstalled ? failed : warning)(`${say(missing)} are missing`, remedy)),
     other.length > 0 &&
-      warning(
-        `${say(other)} lack fields or columns: they are Rook's, or those of another release`,
-        remedy,
+      withRemedyOf(
+        owner,
+        warning(
+          `${say(other)} lack fields or columns: they are Rook's, or those of another release`,
+          remedy,
+        ),
       ),
     ...droppedFields(seen),
   ];
@@ -354,6 +390,11 @@ function rights(seen: Installation): readonly Verdict[] {
   const { of, refused, accounts } = need(seen.rights);
   const giveRights = (home: string) =>
     `${seen.namespace === "rook-ceph" ? "" : `POD_NAMESPACE=${seen.namespace} `}jackdaw rights ${home} | kubectl apply -f -`;
+  // The operator's chart has the permissions for its own namespace, the cluster's chart for others.
+  const ownerOf = (home: string) =>
+    (home === seen.namespace ? known(seen.operators) : known(seen.clusters))?.find(
+      ({ metadata }) => metadata.namespace === home,
+    );
   const problems = [...Map.groupBy(refused, ({ namespace }) => namespace)].map(
     ([namespace, some]) => {
       const what = sayObjects(
@@ -362,13 +403,23 @@ function rights(seen: Installation): readonly Verdict[] {
       const lack = `may not ${what}${namespace === undefined ? "" : ` in namespace ${namespace}`}`;
       if (of === "user") return failed(`you ${lack}; install as an administrator of Kubernetes`);
       if (namespace !== undefined && namespace !== seen.namespace)
-        return failed(`the operator ${lack}`, giveRights(namespace));
-      return failed(`the operator ${lack}; apply the manifests or the chart of this release again`);
+        return withRemedyOf(
+          ownerOf(namespace),
+          failed(`the operator ${lack}`, giveRights(namespace)),
+        );
+      const again = advise("apply the manifests or the chart of this release again");
+      return withAdvice(
+        failed(`the operator ${lack}`),
+        adviseHelmUpgrade(ownerOf(seen.namespace)) ?? again,
+      );
     },
   );
   const lacking = [...Map.groupBy(accounts, (account) => account.replace(/\/.*/, ""))].map(
     ([home, some]) =>
-      failed(`Ceph's Pods lack the service accounts ${sayObjects(some)}`, giveRights(home)),
+      withRemedyOf(
+        ownerOf(home),
+        failed(`Ceph's Pods lack the service accounts ${sayObjects(some)}`, giveRights(home)),
+      ),
   );
   return orOk(
     [...problems, ...lacking],

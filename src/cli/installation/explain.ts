@@ -13,6 +13,7 @@ const titles: Readonly<Record<Check["name"], string>> = {
   rights: "Rights",
   podSecurity: "Pod Security",
   protection: "Protection",
+  helm: "Helm",
   drivers: "CSI drivers",
   snapshots: "Snapshots",
   kernels: "Kernels",

@@ -37,6 +37,7 @@ import { ownCrds } from "../compatibility/own-crds.ts";
 import { type Access, installerAccess, operatorAccess, refusedOf } from "./access.ts";
 import { observeWatchers, type Watcher } from "./rivals.ts";
 import { type Sizes, sizesOf } from "./sizes.ts";
+import { type ObservedRelease, observeRelease } from "./unmanaged.ts";
 
 /** Whether a namespace admits Pods with access to their node. */
 export interface Admission {
@@ -98,6 +99,8 @@ export interface Installation {
   readonly protectedNamespaces: Fact<readonly string[]>;
   /** A sentence for each node that the operator has fenced. */
   readonly fences: Fact<readonly string[]>;
+  /** The Helm releases of the CephClusters. */
+  readonly releases: Fact<readonly ObservedRelease[]>;
   /** One entry for each CephCluster. */
   readonly hazards: Fact<readonly ObservedHazards[]>;
 }
@@ -203,8 +206,14 @@ export async function observeInstallation(
     hasSnapshotKinds,
     protectedNamespaces,
     fences: await see(leftOverFences(kube, homes, allNodes)),
+    releases: await see(releasesOf(kube, judgedFor === "jackdaw" ? (known(clusters) ?? []) : [])),
     hazards,
   };
+}
+
+async function releasesOf(kube: Kube, clusters: readonly CephCluster[]) {
+  const releases = await Promise.all(clusters.map((cluster) => observeRelease(kube, cluster)));
+  return releases.filter((release) => release !== undefined);
 }
 
 async function crdsOf(kube: Kube) {

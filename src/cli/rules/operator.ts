@@ -19,6 +19,7 @@ import { type OperatorObjects, operatorName } from "../cluster/operator.ts";
 import { type Leader, leaderOf } from "../cluster/operator-lease.ts";
 import { isStoppedByCommand } from "../cluster/stopped.ts";
 import { aboutObject, type Finding } from "../findings/finding.ts";
+import { isOfHelm, sourceOf } from "../findings/source.ts";
 import type { Build } from "../settings/lease-holder.ts";
 
 /**
@@ -92,7 +93,11 @@ export function operatorStanding(
 
 /** The standing, with the reason that the operator's Pods show. */
 export function operatorState(
-  seen: Seen & Diagnosed & { readonly operatorNamespace: string },
+  seen: Seen &
+    Diagnosed & {
+      readonly operatorNamespace: string;
+      readonly cluster: CephCluster | undefined;
+    },
 ): OperatorState {
   const { deployment, pods = [] } = seen.operator ?? {};
   const leader = leaderSeen(seen);
@@ -101,8 +106,10 @@ export function operatorState(
   if (standing === "running" || standing === "outside") return { type: "running" };
   const down = (trouble: Trouble) => ({ type: "down", trouble }) as const;
   const since = known(leader)?.renewed;
-  if (deployment === undefined)
-    return down({ what: "is not installed", since, help: helpToInstall });
+  if (deployment === undefined) {
+    const install = adviseInstall(seen.operatorNamespace, seen.cluster ? [seen.cluster] : []);
+    return down({ what: "is not installed", since, help: [install] });
+  }
   const help = [advise("see", operatorLog(seen))];
   if (standing === "hanging") return down({ what: "does not renew its Lease", since, help });
   const found = deploymentTrouble(deployment, pods, { ...seen, fields: ownFields });
@@ -132,16 +139,23 @@ function helpToStart(
   return [advise(doubt), ...usual];
 }
 
-/** The remedy for an operator that was removed. */
-export const helpToInstall = "install it, as docs/install/kubectl.md describes";
+/** The remedy for an operator that was removed. It comes from where its clusters come from. */
+export function adviseInstall(namespace: string, clusters: readonly CephCluster[]): Advice {
+  if (clusters.some(isOfHelm))
+    return advise(
+      "install its chart again, with its previous values in FILE; apply no manifests, because Helm would refuse their objects",
+      command`helm -n ${namespace} install rook-ceph charts/rook-ceph --values FILE`,
+    );
+  if (clusters.some((cluster) => sourceOf(cluster) !== undefined))
+    return advise("install it again from Git, as docs/install/gitops.md describes");
+  return advise("install it, as docs/install/kubectl.md describes");
+}
 
 /**
  * When the health in the CephCluster's status was last known to be true. Undefined while Jackdaw's
  * operator runs: it keeps checking, but writes the time only together with a change.
  */
-export function lastCheckOf(
-  seen: Parameters<typeof operatorState>[0] & { readonly cluster: CephCluster | undefined },
-): string | undefined {
+export function lastCheckOf(seen: Parameters<typeof operatorState>[0]): string | undefined {
   const isCurrent = operatorState(seen).type === "running" && !isRook(seen);
   return isCurrent ? undefined : seen.cluster?.status?.ceph?.lastChecked;
 }

@@ -142,7 +142,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "a daemon's Pod that is refused",
     reason: "StartingMons",
     message:
-      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own',
+      'Starting mons: 2 of 3 in quorum; mon <mon> on node2 has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: with Helm, install or upgrade the chart that contains it; without Helm, manifests/common.yaml contains those of namespace rook-ceph, and every other namespace requires its own',
     plant: (world) => {
       const end = refusePods(
         world,

@@ -103,7 +103,7 @@ export const jobCases: readonly WhyNotCase[] = [
       cause: "no service account",
       reason: "DetectingVersion",
       message:
-        'Detecting Ceph version of <image>: Job <job> has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own',
+        'Detecting Ceph version of <image>: Job <job> has no Pod (since <time>): error looking up service account rook-ceph/<account>: serviceaccount "<account>" not found; create the service account: with Helm, install or upgrade the chart that contains it; without Helm, manifests/common.yaml contains those of namespace rook-ceph, and every other namespace requires its own',
     },
     {
       plant: (world) =>

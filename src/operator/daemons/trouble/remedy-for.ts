@@ -19,7 +19,7 @@ export const knownRefusals: readonly (readonly [words: RegExp, help: string])[] 
   ],
   [
     /service ?account/i,
-    "create the service account: manifests/common.yaml contains those of namespace rook-ceph; every other namespace requires its own",
+    "create the service account: with Helm, install or upgrade the chart that contains it; without Helm, manifests/common.yaml contains those of namespace rook-ceph, and every other namespace requires its own",
   ],
   [
     /exceeded quota|must specify/i,

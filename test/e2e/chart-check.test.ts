@@ -26,6 +26,12 @@ const oddValues = {
   cephObjectStores: null,
 };
 
+/** The chart leaves these maps out where they are empty, which changes nothing for the check. */
+function withoutEmptySecurity(key: string, value: unknown): unknown {
+  const isEmpty = JSON.stringify(value) === "{}";
+  return isEmpty && ["security", "cephx", "csi"].includes(key) ? undefined : value;
+}
+
 /** What the check looks at. The API server drops nulls. */
 function gistOf(object: unknown) {
   const { kind, metadata, spec, provisioner, parameters } = fieldsOf(object);
@@ -34,7 +40,10 @@ function gistOf(object: unknown) {
   const title = `${String(kind)} ${String(fieldsOf(metadata)["name"])}`;
   return [
     title,
-    JSON.parse(JSON.stringify(gist, (_key, value: unknown) => value ?? undefined)) as unknown,
+    JSON.parse(
+      JSON.stringify(gist, (_key, value: unknown) => value ?? undefined),
+      withoutEmptySecurity,
+    ) as unknown,
   ] as const;
 }
 

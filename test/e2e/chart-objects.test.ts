@@ -42,13 +42,11 @@ describe("the objects of the chart rook-ceph-cluster", () => {
     );
   });
 
-  // Helm 3 removes a map that has left the manifest, with all that others have put into it.
-  test("name no type of keys, but keep the map in which earlier versions had one", async () => {
+  // In a server-side apply, as by Argo CD, a map that loses its last field becomes an invalid null.
+  test("name no type of keys, and have no empty map in which earlier versions had one", async () => {
     const objects = byName(await renderChart("rook-ceph-cluster"));
 
-    expect(objects["CephCluster rook-ceph"]).toHaveProperty("spec.security", {
-      cephx: { csi: {} },
-    });
+    expect(objects["CephCluster rook-ceph"]).not.toHaveProperty("spec.security");
   });
 
   describe("with every value, in a namespace of its own", () => {

@@ -83,9 +83,39 @@ argocd.argoproj.io/sync-options: Delete=false
 {{- end }}
 {{- end }}
 
+{{- /*
+Removes the empty maps `security.cephx.csi`, `cephx` and `security` from the `spec` of the CephCluster, where they would do harm. Earlier
+revisions may have fields in them, and the two ways to apply need opposite things:
+
+1. On the client side, Helm removes a map that has left the manifest, with all that others have put into it. So Helm 3 keeps the maps.
+2. On the server side, a map that loses its last field becomes null, which the CRD refuses. Helm 4 and Argo CD may apply in either way, so
+   they keep only a map in which others have fields.
+*/}}
+{{- define "cluster.dropEmptySecurity" }}
+{{- if not (and (include "common.knowsKinds" .root) (hasPrefix "v3." .root.Capabilities.HelmVersion.Version)) }}
+{{- $ofOthers := dict }}
+{{- range include "cluster.live" .root | fromJson | dig "metadata" "managedFields" list }}
+{{- if not (contains "helm" .manager) }}{{ $ofOthers = merge $ofOthers (dig "fieldsV1" "f:spec" dict .) }}{{ end }}
+{{- end }}
+{{- include "cluster.dropEmptyMaps" (dict "in" .spec "path" (list "security" "cephx" "csi") "ofOthers" $ofOthers) }}
+{{- end }}
+{{- end }}
+
+{{- /* Removes the empty maps along a `path` from the map `in`, except those with fields `ofOthers`, which has the format of managedFields. */}}
+{{- define "cluster.dropEmptyMaps" }}
+{{- $key := first .path }}
+{{- $map := get .in $key }}
+{{- if kindIs "map" $map }}
+{{- $ofOthers := get .ofOthers (print "f:" $key) | default dict }}
+{{- with rest .path }}{{ include "cluster.dropEmptyMaps" (dict "in" $map "path" . "ofOthers" $ofOthers) }}{{ end }}
+{{- if not (or $map (omit $ofOthers ".")) }}{{ $_ := unset .in $key }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /* An object of ceph.rook.io: `dict "root" $ "kind" "CephBlockPool" "name" "images" "spec" $spec`, with optional `labels` and `annotations`. */}}
 {{- define "cluster.object" }}
 {{- $annotations := include "cluster.withProtection" (list .root .annotations) | fromYaml }}
+{{- if eq .kind "CephCluster" }}{{ include "cluster.dropEmptySecurity" . }}{{ end }}
 {{- if eq .kind "CephObjectStoreUser" }}{{ $annotations = include "cluster.keptOnUninstall" .root | fromYaml }}{{ end }}
 {{- $_ := merge $annotations (include "common.checksum" (list .root (list .labels $annotations .spec)) | fromYaml) }}
 ---

@@ -85,7 +85,7 @@ describe.each(helmVersions)("with Helm %i", (version) => {
     withCrds(version, async (bench) => {
       const { helm } = bench;
       await helm(["install", ...present]);
-      expect(await choicesOf(bench)).toEqual({ keys: { csi: {} } });
+      expect(await choicesOf(bench)).toEqual({ keys: version === 3 ? { csi: {} } : undefined });
 
       const keys = { csi: { ...rotation, keyType: "aes256k" } };
       await patchKeys(bench, keys);

@@ -1,10 +1,13 @@
 // What Helm does with kept objects that leave a release, and that come back to it.
 
 import { dirname, join } from "node:path";
-import { expect, test } from "@jest/globals";
+import { expect, jest, test } from "@jest/globals";
 import { whenCrdsAreEstablished } from "../support/established.ts";
 import { chart, type HelmVersion, helm, helmVersions } from "../support/helm.ts";
 import { type HelmBench, remedyIn, withHelmBench } from "../support/helm-bench.ts";
+
+// each test starts an API server, and runs Helm up to a dozen times
+jest.setTimeout(900_000);
 
 const name = "rook-ceph-cluster";
 const release = [name, chart(name)];
@@ -192,5 +195,29 @@ test.each(helmVersions)(
       for (const each of charts) await bench.helm(["install", each, chart(each)], valuesOf(each));
 
       expect([await identities(), await account()]).toEqual(before);
+    }),
+);
+
+test.each([
+  [3, 3],
+  [3, 4],
+  [4, 4],
+] as const)(
+  "in a release of 0.6.0 by Helm %i, an upgrade by Helm %i keeps what kubectl has put beside the type of keys",
+  (installer, version) =>
+    withHelmBench(installer, async (bench) => {
+      await bench.shell("kubectl create -f manifests/crds.yaml");
+      await whenCrdsAreEstablished(bench.kubectl);
+      const previous = join(await unpackPreviousCharts(bench), name);
+      await bench.helm(["install", name, previous, "--create-namespace"]);
+      const daemon = { keyRotationPolicy: "KeyGeneration", keyGeneration: 2 };
+      const patch = JSON.stringify({ spec: { security: { cephx: { daemon } } } });
+      await bench.kubectl(["patch", "cephcluster/rook-ceph", "--type=merge", `--patch=${patch}`]);
+
+      await helm(["upgrade", ...release], { version, env: { KUBECONFIG: bench.kubeconfig } });
+
+      const cluster = (await bench.list("cephclusters"))["rook-ceph"];
+      expect(cluster).toHaveProperty("spec.security.cephx.daemon", daemon);
+      expect(cluster).not.toHaveProperty("spec.security.cephx.csi.keyType");
     }),
 );

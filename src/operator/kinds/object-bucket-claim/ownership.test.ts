@@ -30,6 +30,9 @@ const marks: [string, string[]][] = [
  * The store with the users `ann` and `bob`, and ways to change the bucket `photos` as its users and
  * administrators do.
  */
+/** The checks at the end of the hour would hide a fault in those of the claim itself. */
+const withoutAnHour = { annotations: { "rook.io/force-deletion": "true" } };
+
 async function createScene() {
   const scene = await createStoreScene();
   const { data, kube, addUser } = scene;
@@ -215,7 +218,7 @@ describe("a copy of a claim in another cluster", () => {
     const { create, remove, addOthers, restoreRecord, kube, bucket } = await createScene();
     addOthers([otherMark]);
     await restoreRecord(otherUser);
-    await create(Claim, "apps/one", photos("deleted"));
+    await create(Claim, "apps/one", photos("deleted"), withoutAnHour);
     await kube.mergePatch(ObjectBucket, record, { spec: { reclaimPolicy: "Delete" } });
 
     expect([await remove(Claim, "apps/one"), bucket()?.objects]).toEqual(["gone", 7]);
@@ -511,7 +514,7 @@ describe("a bound claim", () => {
 
   test("leaves its bucket once that has another owner, and gets its finalizer back meanwhile", async () => {
     const { create, pass, remove, setBucket, bucket, kube, data, holder } = await createScene();
-    await create(Claim, "apps/one", photos("deleted"));
+    await create(Claim, "apps/one", photos("deleted"), withoutAnHour);
     const uid = holder("apps/one")?.user_id ?? "";
     setBucket({ owner: "ann", objects: 7 });
     await kube.mergePatch(Claim, keyOf("apps/one"), { metadata: { finalizers: null } });

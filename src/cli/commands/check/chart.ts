@@ -146,7 +146,7 @@ export function objectsOfRelease(
   return [
     ...(hasCluster ? [object("CephCluster", name, spec, spec, { labels, annotations })] : []),
     ...Object.entries(kindsOfLists).flatMap(([key, kind]) =>
-      values.at(key).items.map((each) => object(kind, each.at("name"), each.at("spec"), each)),
+      values.at(key).items.map((each) => object(kind, each.at("name"), specOfEntry(each), each)),
     ),
     ...values
       .at("cephECBlockPools")
@@ -162,6 +162,14 @@ export function objectsOfRelease(
     ...(isPartial ? [] : classesOf(values, release.namespace || "rook-ceph", operator)),
     ...overrideOf(values.at("configOverride"), namespace),
   ];
+}
+
+/** The files do not show whether a cluster is new, so `bulkUnlessNew` applies, as under Argo CD. */
+function specOfEntry(entry: Written): Written {
+  const spec = entry.at("spec");
+  const getsBulk = entry.at("bulkUnlessNew").value === true && spec.at("dataPool").isMap;
+  if (!getsBulk) return spec;
+  return merge(compose({ dataPool: { parameters: { bulk: "true" } } }, spec.place), spec);
 }
 
 /**

@@ -125,12 +125,20 @@ test.each(helmVersions)(
 );
 
 test.each(helmVersions)(
-  "the documented uninstall with Helm %i leaves no storage, no account and no CRD",
+  "the documented uninstall with Helm %i leaves no storage, driver, account or CRD",
   (version) =>
     withHelmBench(version, async ({ helm, kubectl, list, shell }) => {
       await helm(["install", "rook-ceph", chart("rook-ceph"), "--create-namespace"]);
       await whenCrdsAreEstablished(kubectl);
       await helm(["install", ...release]);
+      // as ceph-csi-operator does, which does not run here
+      for (const type of ["rbd", "cephfs"])
+        await kubectl(["create", "-f", "-"], {
+          apiVersion: "storage.k8s.io/v1",
+          kind: "CSIDriver",
+          metadata: { name: `rook-ceph.${type}.csi.ceph.com` },
+          spec: {},
+        });
       const sections = [
         "Uninstall the cluster chart",
         "Delete the Ceph cluster",
@@ -149,7 +157,9 @@ test.each(helmVersions)(
       // without the step that confirms the clean-up
       await shell(blocks.filter((block) => !block.includes("confirmation")).join(""));
 
-      expect(await list("storageclasses,serviceaccounts,roles,rolebindings")).toEqual({});
+      expect(await list("storageclasses,csidrivers,serviceaccounts,roles,rolebindings")).toEqual(
+        {},
+      );
       expect(
         Object.keys(await list("crds")).filter((name) => !name.endsWith(".csi.ceph.io")),
       ).toEqual([]);

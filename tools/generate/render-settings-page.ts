@@ -123,6 +123,8 @@ The ConfigMap \`rook-ceph-operator-config\` in the operator's namespace can also
 kubectl -n rook-ceph patch configmap rook-ceph-operator-config --type merge -p '{"data":{"ROOK_LOG_LEVEL":"DEBUG"}}'
 \`\`\`
 
+If you installed with Helm, do not edit the ConfigMap. Set the [value of the operator chart](../../charts/rook-ceph/values.yaml) instead, such as \`logLevel\`, and upgrade the Helm release.
+
 If a value is invalid, that setting keeps its previous value, and the operator's log says why. Other settings are not affected. After a restart of the operator, the invalid setting has the value from the environment, or its default. In the cluster, the operator does not start until it has read the ConfigMap, or has learned that the ConfigMap does not exist. Until then, \`/readyz\` and the log say why the operator waits. The following keys of Rook have no effect. The operator logs such a key if its value in the ConfigMap or the environment differs from the default of Rook's charts:
 
 ${markdownTable(["key", "what happens instead"], idle)}

@@ -71,7 +71,10 @@ export function osdMap(state: SimState): unknown {
     pools: shownPools(state),
     osds: byId(state).map((osd) => osdEntry(state, osd)),
     crush_node_flags: Object.fromEntries(
-      [...state.crushNodeFlags].map(([name, flags]) => [name, [...flags].sort()]),
+      [...state.crushNodeFlags]
+        // the flags of a single OSD are in its state
+        .filter(([name]) => !name.startsWith("osd."))
+        .map(([name, flags]) => [name, [...flags].sort()]),
     ),
     ...blocklistAt(state, state.osdEpoch),
   };
@@ -100,6 +103,7 @@ function osdEntry(state: SimState, osd: SimOsd): unknown {
     ...(isNew(osd) ? ["new"] : []),
     ...(osd.autoOut ? ["autoout"] : []),
     ...(osd.isDestroyed ? ["destroyed"] : []),
+    ...(state.crushNodeFlags.get(`osd.${osd.id}`) ?? []),
   ];
   return {
     osd: osd.id,

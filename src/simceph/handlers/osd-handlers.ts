@@ -434,7 +434,7 @@ function bucketFlags(call: SimCall, isSet: boolean): string {
   ]);
   if (list(call, "who").length === 0)
     throw refuse(call, "EINVAL", "must specify at least one or more targets to set/unset");
-  for (const name of list(call, "who")) {
+  for (const name of list(call, "who").flatMap((word) => osdsNamedBy(state, word) ?? word)) {
     if (!buckets.has(name)) throw refuse(call, "EINVAL", `unable to parse item '${name}'`);
     const before = state.crushNodeFlags.get(name) ?? new Set<string>();
     const after = new Set([...before, ...flags].filter((each) => isSet || !flags.includes(each)));
@@ -444,6 +444,18 @@ function bucketFlags(call: SimCall, isSet: boolean): string {
     changeOsdMap(state, call.now);
   }
   return "";
+}
+
+/**
+ * The existing OSDs that a word means; undefined if it means none. Ceph tries this before it looks
+ * for a bucket, so `01` is osd.1 even if a rack has that name.
+ */
+function osdsNamedBy(state: SimCall["state"], word: string): string[] | undefined {
+  const ids = [...state.osds.keys()];
+  if (["any", "all", "*"].includes(word)) return ids.map((id) => `osd.${id}`);
+  const number = Number(/^(?:osd\.)?(\d+)$/.exec(word)?.[1]);
+  if (!(number <= 0xffff)) return undefined;
+  return ids.includes(number) ? [`osd.${number}`] : [];
 }
 
 function ratio(call: SimCall, name: "full" | "backfillfull" | "nearfull"): string {

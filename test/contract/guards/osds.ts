@@ -1,7 +1,7 @@
 import { expect, test } from "@jest/globals";
 import { authGet } from "../../../src/operator/ceph/commands/auth.ts";
 import { clusterStatus } from "../../../src/operator/ceph/commands/cluster.ts";
-import { removeBucket } from "../../../src/operator/ceph/commands/crush.ts";
+import { meansOsds, removeBucket } from "../../../src/operator/ceph/commands/crush.ts";
 import {
   destroyOsd,
   hasHadOsd,
@@ -24,6 +24,8 @@ import { eventually, type GuardSubject, lookAtPool, verdictOn } from "./subject.
 
 /** What Ceph says while it loses one OSD after the other. The pool `things` has two objects. */
 export function osdRows(subject: () => GuardSubject): void {
+  test("osd set-group reads a number up to 65535, any and all as OSDs, and not as a bucket", () =>
+    checkAmbiguousBuckets(subject()));
   test("the mons neither destroy nor purge an OSD that is up", () => checkUp(subject()));
   test("the map of down_at has the time at which an OSD went down, until the mons trim it", () =>
     checkDownTime(subject()));
@@ -170,6 +172,27 @@ async function checkPurged(subject: GuardSubject): Promise<void> {
   expect(await authGet(ceph, "osd.1")).toBeUndefined();
   expect(await newOsd(subject, 5)).toEqual({ osdid: 1 });
   expect(await entryOf(subject, 1)).toMatchObject({ up_from: 0 });
+}
+
+async function checkAmbiguousBuckets({ ceph }: GuardSubject): Promise<void> {
+  const meanings = { "01": [1], "osd.2": [2], all: [0, 1, 2], any: [0, 1, 2], "65535": [] };
+  for (const [name, ids] of Object.entries(meanings)) {
+    await ceph.command({ prefix: "osd set-group", flags: "noout", who: [name] });
+    const { osds, crush_node_flags } = await osdDump(ceph);
+    const flagged = osds.filter(({ state }) => state.includes("noout")).map(({ osd }) => osd);
+    await ceph.command({ prefix: "osd unset-group", flags: "noout", who: [name] });
+
+    expect({ name, flagged, crush_node_flags }).toEqual({
+      name,
+      flagged: ids,
+      crush_node_flags: {},
+    });
+    expect(meansOsds(name)).toBe(true);
+  }
+  expect(meansOsds("65536")).toBe(false);
+  await expect(
+    ceph.command({ prefix: "osd set-group", flags: "noout", who: ["65536"] }),
+  ).rejects.toMatchObject({ code: "EINVAL" });
 }
 
 async function checkEmptyHost(subject: GuardSubject): Promise<void> {

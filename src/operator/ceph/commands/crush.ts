@@ -101,27 +101,40 @@ export function crushRules(ceph: Ceph, options?: CephCommandOptions): Promise<Cr
   return ceph.command({ prefix: "osd crush rule dump" }, options);
 }
 
+/** The highest number that Ceph reads as the id of an OSD. */
+const highestOsdId = 0xffff;
+
 /**
- * Sets a flag, such as `noout`, on all OSDs under a bucket of the CRUSH map. `EINVAL` if the bucket
- * does not exist.
+ * Whether `osd set-group` reads this name as one OSD or as all. It does so before it looks for a
+ * bucket, so a rack named `01` cannot get a flag.
  */
-export async function setBucketFlag(
+export function meansOsds(name: string): boolean {
+  if (["any", "all", "*"].includes(name)) return true;
+  const digits = /^(?:osd\.)?(\d+)$/.exec(name)?.[1];
+  return digits !== undefined && Number(digits) <= highestOsdId;
+}
+
+/**
+ * Sets a flag, such as `noout`, on buckets of the CRUSH map or on single OSDs, such as `osd.1`.
+ * `EINVAL` if a bucket does not exist. A caller checks its name with `meansOsds` first.
+ */
+export async function setGroupFlag(
   ceph: Ceph,
-  bucket: string,
+  who: readonly string[],
   flag: string,
   options?: CephCommandOptions,
 ): Promise<void> {
-  await ceph.command({ prefix: "osd set-group", flags: flag, who: [bucket] }, options);
+  await ceph.command({ prefix: "osd set-group", flags: flag, who }, options);
 }
 
 /** Clears the flag; succeeds if it is not set. */
-export async function unsetBucketFlag(
+export async function unsetGroupFlag(
   ceph: Ceph,
-  bucket: string,
+  who: readonly string[],
   flag: string,
   options?: CephCommandOptions,
 ): Promise<void> {
-  await ceph.command({ prefix: "osd unset-group", flags: flag, who: [bucket] }, options);
+  await ceph.command({ prefix: "osd unset-group", flags: flag, who }, options);
 }
 
 /** `osd crush class ls`: the device classes of the OSDs. */

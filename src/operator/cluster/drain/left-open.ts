@@ -1,5 +1,5 @@
 import type { Deployment } from "../../../library/kube/index.ts";
-import type { OsdMap, OsdTree } from "../../ceph/commands/osd.ts";
+import type { OsdTree } from "../../ceph/commands/osd.ts";
 import { topologyLabel } from "../storage/topology.ts";
 import type { OsdBudget } from "./plan-budgets.ts";
 
@@ -10,7 +10,8 @@ export interface LeftOpenFacts {
   readonly domainType: string;
   /** Deployments of OSDs. */
   readonly deployments: readonly Deployment[];
-  readonly flags: OsdMap["crush_node_flags"];
+  /** The buckets with the flag `noout`. */
+  readonly flagged: ReadonlySet<string>;
 }
 
 /**
@@ -24,12 +25,12 @@ export async function leftOpen(
   facts: LeftOpenFacts,
   askTree: () => Promise<OsdTree>,
 ): Promise<string[]> {
-  const { budgets, domainType, deployments, flags } = facts;
+  const { budgets, domainType, deployments } = facts;
   const blocking = budgets.flatMap((budget) => (budget.type === "domain" ? [budget] : []));
   if (blocking.length === 0 || blocking.length < budgets.length) return [];
   const isBlocked = (type: string, domain: string) =>
     blocking.some((b) => b.domainType === type && b.domain === domain);
-  const flagged = Object.keys(flags).filter((name) => flags[name]?.includes("noout"));
+  const flagged = [...facts.flagged];
   const types = [...new Set(blocking.map((budget) => budget.domainType))];
   const having = (type: string) =>
     new Set(deployments.flatMap(({ metadata }) => metadata.labels?.[topologyLabel(type)] ?? []));

@@ -179,36 +179,35 @@ describe("flags that an earlier drain left behind", () => {
     ],
     stray: [],
   });
-  const noout = (...names: string[]) => Object.fromEntries(names.map((name) => [name, ["noout"]]));
+  const noout = (...names: string[]) => new Set(names);
 
   test.each<[string, string[], Partial<LeftOpenFacts>, ("up" | "down")?]>([
-    ["none in an ordinary drain", [], { flags: noout("node2") }],
-    ["none without a drain", [], { budgets: [all()], domainType: "zone", flags: noout("node2") }],
+    ["none in an ordinary drain", [], { flagged: noout("node2") }],
+    ["none without a drain", [], { budgets: [all()], domainType: "zone", flagged: noout("node2") }],
     [
       "the domain that was drained before pools relied on zones",
       ["node2"],
-      { domainType: "zone", flags: noout("node2") },
+      { domainType: "zone", flagged: noout("node2") },
     ],
     [
       "not a flag that a user set on a blocked domain",
       ["node2"],
-      { domainType: "zone", flags: noout("node1", "node2") },
+      { domainType: "zone", flagged: noout("node1", "node2") },
     ],
     [
       "a drained domain whose OSDs were removed",
       ["node2"],
-      { deployments: without2, flags: noout("node2") },
+      { deployments: without2, flagged: noout("node2") },
     ],
     [
       "not a domain with an OSD that is up: another client set its flag",
       [],
-      { deployments: without2, flags: noout("node2") },
+      { deployments: without2, flagged: noout("node2") },
       "up",
     ],
-    ["not a bucket of a type without budgets", [], { flags: noout("rack9", "default") }],
-    ["not another flag", [], { deployments: without2, flags: { node2: ["noin"] } }],
+    ["not a bucket of a type without budgets", [], { flagged: noout("rack9", "default") }],
   ])("%s", async (_what, expected, facts, status = "down") => {
-    const all = { budgets, domainType: "host", deployments, flags: {}, ...facts };
+    const all = { budgets, domainType: "host", deployments, flagged: noout(), ...facts };
     expect(await leftOpen(all, () => Promise.resolve(tree(status)))).toEqual(expected);
   });
 });

@@ -34,6 +34,8 @@ export interface BudgetWorld {
   readonly domainType: string;
   /** Domains with the flag `noout`, whoever set it. */
   readonly noout: ReadonlySet<string>;
+  /** Those of `noout` in which an OSD lacks the flag. */
+  readonly partlyNoout?: ReadonlySet<string>;
   /** Other buckets that still have the flag from an earlier drain, see `leftOpen`. */
   readonly leftOpen: readonly string[];
 }
@@ -104,15 +106,14 @@ export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetActi
       const isInPlace =
         budgets.every(isKept) &&
         others.every((name) => budgets.some((b) => b.type === "domain" && b.domain === name));
+      const lacksFlag = !noout.has(domain) || world.partlyNoout?.has(domain) === true;
       return [
         ...own
           .filter((name) => name !== domain || !regime.noout)
           .map((name): BudgetAction => ({ type: "unsetNoout", domain: name })),
         ...others.map((name): BudgetAction => ({ type: "block", domain: name })),
         ...budgets.filter((budget) => !isKept(budget)).map(remove),
-        ...(regime.noout && isInPlace && !noout.has(domain)
-          ? [{ type: "setNoout", domain } as const]
-          : []),
+        ...(regime.noout && isInPlace && lacksFlag ? [{ type: "setNoout", domain } as const] : []),
       ];
     }
   }

@@ -9,7 +9,7 @@ import {
   type Stored,
 } from "../../../library/kube/index.ts";
 import { isCephError } from "../../ceph/ceph-error.ts";
-import { crushRules, setBucketFlag, unsetBucketFlag } from "../../ceph/commands/crush.ts";
+import { crushRules, setGroupFlag, unsetGroupFlag } from "../../ceph/commands/crush.ts";
 import { type OsdMap, osdDump, osdMapTime, osdTree } from "../../ceph/commands/osd.ts";
 import { presenceOf } from "../../daemons/daemon-state.ts";
 import { appOf } from "../../daemons/labels.ts";
@@ -34,6 +34,7 @@ import { type FailureDomains, failureDomainsOf } from "./failure-domain.ts";
 import { isOnlyHostOfSite } from "./is-only-host-of-site.ts";
 import { isPlacedAsLabelled } from "./is-placed-as-labelled.ts";
 import { leftOpen } from "./left-open.ts";
+import { carriersOfFlag, nooutBuckets } from "./noout-flag.ts";
 import { decisiveEpochs, type OsdOutage, osdOutages, withDownTimes } from "./osd-outages.ts";
 import { type PgHealth, pgHealthOf } from "./pg-health.ts";
 import {
@@ -339,20 +340,18 @@ async function look(
     osdOutages({ deployments, pods, nodes: world.nodes }, map, type),
   );
   const domains = [...new Set(osds.flatMap((osd) => osd.domain ?? []))].sort();
-  const noout = new Set(
-    domains.filter((domain) => map.crush_node_flags[domain]?.includes("noout")),
-  );
+  const { flagged, partly } = nooutBuckets(map, deployments);
+  const noout = new Set(domains.filter((domain) => flagged.has(domain)));
   const { ceph } = world;
   const { signal } = act;
   const left =
     ceph === undefined
       ? []
-      : await leftOpen(
-          { budgets, domainType: type, deployments, flags: map.crush_node_flags },
-          () => osdTree(act.ceph, { signal }),
+      : await leftOpen({ budgets, domainType: type, deployments, flagged }, () =>
+          osdTree(act.ceph, { signal }),
         );
   return {
-    seen: { budgets, domains, domainType: type, noout, leftOpen: left },
+    seen: { budgets, domains, domainType: type, noout, partlyNoout: partly, leftOpen: left },
     osds,
     poolsOverOsds,
   };
@@ -447,11 +446,12 @@ async function carryOutOne(
       );
       return;
     case "setNoout":
-      if (ceph !== undefined) await setBucketFlag(act.ceph, action.domain, "noout", { signal });
+    case "unsetNoout": {
+      if (ceph === undefined) return;
+      const change = action.type === "setNoout" ? setGroupFlag : unsetGroupFlag;
+      await change(act.ceph, carriersOfFlag(action.domain, world.deployments), "noout", { signal });
       return;
-    case "unsetNoout":
-      if (ceph !== undefined) await unsetBucketFlag(act.ceph, action.domain, "noout", { signal });
-      return;
+    }
   }
 }
 

@@ -17,7 +17,7 @@ RUN node tools/build.mjs --image && rm -f dist/*.map dist/chunks/*.map \
  && cat /usr/share/doc/gcc-*-base/copyright >>dist/licenses.txt \
  && chmod 755 image/rook image/toolbox.sh
 
-FROM quay.io/ceph/ceph:v20.2.5
+FROM quay.io/ceph/ceph:v20.2.6
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
 # Node needs libatomic, which Ceph's image may lack
 COPY --from=build /libatomic.so.1 /usr/local/lib/

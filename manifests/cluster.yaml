@@ -6,7 +6,7 @@ metadata:
   namespace: rook-ceph
 spec:
   cephVersion:
-    image: quay.io/ceph/ceph:v20.2.5
+    image: quay.io/ceph/ceph:v20.2.6
   dataDirHostPath: /var/lib/rook
   mon:
     count: 3

@@ -179,7 +179,7 @@ metadata:
   namespace: rook-ceph-second
 spec:
   cephVersion:
-    image: quay.io/ceph/ceph:v20.2.5
+    image: quay.io/ceph/ceph:v20.2.6
   dataDirHostPath: /var/lib/rook-second
   mon:
     count: 3

@@ -41,7 +41,7 @@ spec:
       containers:
         - name: rook-ceph-tools
           # the cluster's own image, so that the tools know all that its daemons do
-          image: quay.io/ceph/ceph:v20.2.5
+          image: quay.io/ceph/ceph:v20.2.6
           imagePullPolicy: IfNotPresent
           command:
             - /bin/bash

@@ -78,9 +78,9 @@ jobs:
           - { target: chaos }
           - { target: e2e, options: KUBERNETES=1.30 }
           - { target: e2e, options: KUBERNETES=1.37 }
-          - { target: e2e, ceph: v19.2.7 }
-          - { target: e2e, ceph: v20.2.5 }
-          - { target: e2e, ceph: v21.2.0 }
+          - { target: e2e, ceph: v19.2.9 }
+          - { target: e2e, ceph: v20.2.6 }
+          - { target: e2e, ceph: v21.2.2 }
     # the end-to-end tests build a Kubernetes of network namespaces and loop devices: root, on Debian
     container:
       image: debian:bookworm

@@ -65,10 +65,10 @@ cephClusterMetadata:
 
 cephImage:
   repository: quay.io/ceph/ceph
-  # The version of Ceph, such as v20.2.5. Only a tag that you set starts an upgrade to another major version.
+  # The version of Ceph, such as v20.2.6. Only a tag that you set starts an upgrade to another major version.
   tag:
   # Stands in for an empty tag, and changes with the chart.
-  defaultTag: v20.2.5
+  defaultTag: v20.2.6
   allowUnsupported: false
   imagePullPolicy:
 

@@ -128,7 +128,7 @@ describe.each(helmVersions)("with Helm %i", (version) => {
     });
     expect(cluster["CephCluster rook-ceph"]).toMatchObject({
       spec: {
-        cephVersion: { image: "quay.io/ceph/ceph:v20.2.5" },
+        cephVersion: { image: "quay.io/ceph/ceph:v20.2.6" },
         cephConfig: { osd: { osd_memory_target: "4294967296", bdev_enable_discard: "true" } },
       },
     });
@@ -222,10 +222,10 @@ test.each([
   [
     "only a repository",
     { cephImage: { repository: "example.com/ceph" } },
-    "example.com/ceph:v20.2.5",
+    "example.com/ceph:v20.2.6",
   ],
-  ["a tag that equals the default", { cephImage: { tag: "v20.2.5" } }, undefined],
-  ["a repository with a tag", { cephImage: { repository: "ceph:v20.2.5" } }, undefined],
+  ["a tag that equals the default", { cephImage: { tag: "v20.2.6" } }, undefined],
+  ["a repository with a tag", { cephImage: { repository: "ceph:v20.2.6" } }, undefined],
   ["an image in the spec", { cephClusterSpec: { cephVersion: { image: "ceph:v20" } } }, undefined],
   ["no image", { cephImage: null }, undefined],
 ])(

@@ -87,6 +87,17 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
     start: { spec: image("19.2.1") },
     object: [CephObjectStore, objectOf(CephObjectStore, "store", storeSpec(1))],
   },
+  SwiftUrlsLeak: {
+    start: { spec: image("20.2.5") },
+    object: [
+      CephObjectStore,
+      objectOf(CephObjectStore, "store", { ...storeSpec(1), protocols: { swift: {} } }),
+    ],
+  },
+  ErasureCodingFaulty: {
+    start: { spec: image("19.2.8"), devices: { node1: ["sdb", "sdc", "sdd"] } },
+    ...pool({ erasureCoded: { dataChunks: 2, codingChunks: 1 } }),
+  },
   RookModuleCrashes: {
     start: { spec: image("20.2.4") },
     change: { mgr: { modules: [{ name: "rook", enabled: true }] } },

@@ -146,7 +146,7 @@ export const commands = {
     },
     examples: [
       ["probe", "does storage work on every node?"],
-      ["probe --image quay.io/ceph/ceph:v20.2.5", "before an installation"],
+      ["probe --image quay.io/ceph/ceph:v20.2.6", "before an installation"],
       ["probe --class ceph-block --speed", "how long a database waits for each commit"],
     ],
     run: async ({ flags }, io) => (await import("./probe/run.ts")).runProbe(flags, io),

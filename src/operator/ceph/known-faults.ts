@@ -4,7 +4,7 @@ import { type CephVersion, compareCephVersions } from "./ceph-version.ts";
  * The version to use in each release of Ceph. Advice stays within a release that has a mend, because
  * an update to the next one cannot be undone.
  */
-export const recommendedVersions = { 18: "18.2.7", 19: "19.2.7", 20: "20.2.5" } as const;
+export const recommendedVersions = { 18: "18.2.7", 19: "19.2.9", 20: "20.2.6", 21: "21.2.2" } as const;
 
 type Release = readonly [major: keyof typeof recommendedVersions, minor: number, extra: number];
 
@@ -173,7 +173,7 @@ export function faultOfUpdate(running: CephVersion, wanted: CephVersion): KnownF
 
 /** A fault of RGWs, which concerns only object stores. */
 export interface RgwFault extends Pick<KnownFault, "versions" | "source"> {
-  readonly type: "refusedUploads" | "copyOntoItself";
+  readonly type: "refusedUploads" | "copyOntoItself" | "temporaryUrls";
 }
 
 // `rgw_sigv4_insecure` hides this fault, but reopens CVE-2026-54330.
@@ -181,6 +181,12 @@ const refusedUploads = (release: Release): RgwFault => ({
   type: "refusedUploads",
   versions: [release, release],
   source: "https://github.com/ceph/ceph/pull/71192",
+});
+
+const temporaryUrls = (last: Release): RgwFault => ({
+  type: "temporaryUrls",
+  versions: [[last[0], 2, 0], last],
+  source: "https://github.com/ceph/ceph/security/advisories/GHSA-hx7p-2crw-hxhc",
 });
 
 const rgwFaults: readonly RgwFault[] = [
@@ -194,6 +200,9 @@ const rgwFaults: readonly RgwFault[] = [
   },
   refusedUploads([19, 2, 6]),
   refusedUploads([20, 2, 4]),
+  temporaryUrls([19, 2, 7]),
+  temporaryUrls([20, 2, 5]),
+  temporaryUrls([21, 2, 1]),
 ];
 
 /** The faults of the RGWs of a version. */
@@ -201,8 +210,28 @@ export function rgwFaultsOf(version: CephVersion): RgwFault[] {
   return rgwFaults.filter(({ versions }) => isAmong(version, versions));
 }
 
+/** A fault that concerns only erasure coded pools. */
+export type CodingFault = Pick<KnownFault, "versions" | "source">;
+
+/**
+ * One request that both writes and truncates can corrupt an object. Ceph 18, 20 and 21 have the same
+ * code, but no version that mends it, so only Ceph 19 gives a user anything to act on.
+ */
+const writeWithTruncate: CodingFault = {
+  versions: [
+    [19, 2, 0],
+    [19, 2, 8],
+  ],
+  source: "https://tracker.ceph.com/issues/82864",
+};
+
+/** The fault of erasure coding that an update of this version mends; undefined without one. */
+export function codingFaultOf(version: CephVersion): CodingFault | undefined {
+  return isAmong(version, writeWithTruncate.versions) ? writeWithTruncate : undefined;
+}
+
 /** The version to use in place of those with a fault: the recommended one of their release. */
-export function versionWithout({ versions }: KnownFault | RgwFault): string {
+export function versionWithout({ versions }: Pick<KnownFault, "versions">): string {
   const [[major]] = versions;
   return recommendedVersions[major];
 }

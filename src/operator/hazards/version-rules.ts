@@ -1,6 +1,8 @@
 import type { KubeObject } from "../../library/kube/index.ts";
+import type { CephObjectStore } from "../api/ceph-object-store/ceph-object-store.ts";
 import { type CephVersion, formatCephVersion, parseCephVersion } from "../ceph/ceph-version.ts";
 import {
+  codingFaultOf,
   faultsOf,
   type KnownFault,
   type RgwFault,
@@ -16,6 +18,7 @@ import {
   type HazardRules,
   type Operator,
 } from "./hazard.ts";
+import { kindsWithPools, poolsOf } from "./pool-rules.ts";
 
 /** The hazards of single versions of Ceph. */
 export const versionRules = {
@@ -47,6 +50,26 @@ export const versionRules = {
       "The RGWs of this version of Ceph can lose the data of an object if a client copies the object to its own name. Clients do this to change an object's metadata.",
     remedy: "Use the Ceph version that the message recommends.",
     find: (_store, facts) => faultyRgws("copyOntoItself", facts),
+  },
+  SwiftUrlsLeak: {
+    kinds: ["CephObjectStore"],
+    under: "both",
+    level: "warning",
+    needs: "object",
+    meaning:
+      "The spec sets up Swift or Keystone. With Swift's temporary URLs, the RGWs of this version of Ceph let one user read the objects of another.",
+    remedy: "Use the Ceph version that the message recommends.",
+    find: (store, facts) => (setsUpSwift(store) ? faultyRgws("temporaryUrls", facts) : []),
+  },
+  ErasureCodingFaulty: {
+    kinds: kindsWithPools,
+    under: "both",
+    level: "warning",
+    needs: "object",
+    meaning:
+      "This version of Ceph can corrupt an object in an erasure coded pool, if one request both writes and truncates the object.",
+    remedy: "Use the Ceph version that the message recommends.",
+    find: faultyCoding,
   },
   RookModuleCrashes: {
     kinds: ["CephCluster"],
@@ -120,13 +143,30 @@ function faultyVersion(_cluster: KubeObject, facts: HazardFacts): HazardFinding[
 const rgwFaultWords: Readonly<Record<RgwFault["type"], string>> = {
   refusedUploads: "refuse uploads that do not sign their Content-Type, such as those of restic",
   copyOntoItself: "can lose an object that a client copies onto itself to change its metadata",
+  temporaryUrls: "let a user with a temporary URL of Swift read the objects of another user",
 };
+
+/** RGWs offer Swift by default, but temporary URLs work only for users who were set up for it. */
+function setsUpSwift(store: KubeObject): boolean {
+  const { protocols, auth } = (store as CephObjectStore).spec;
+  return Boolean(protocols?.swift ?? auth?.keystone);
+}
 
 function faultyRgws(type: RgwFault["type"], { cephVersion }: HazardFacts): HazardFinding[] {
   const fault = cephVersion && rgwFaultsOf(cephVersion).find((each) => each.type === type);
   if (cephVersion === undefined || fault === undefined) return [];
   const message = `the RGWs of Ceph ${sayVersion(cephVersion)} ${rgwFaultWords[type]} (${fault.source}); update to ${versionWithout(fault)} or later`;
   return [{ field: "spec.gateway", cause: sayVersion(cephVersion), message }];
+}
+
+function faultyCoding(object: KubeObject, { cephVersion }: HazardFacts): HazardFinding[] {
+  const fault = cephVersion && codingFaultOf(cephVersion);
+  const coded = poolsOf(object).find(({ pool }) => (pool.erasureCoded?.dataChunks ?? 0) > 0);
+  if (cephVersion === undefined || fault === undefined || coded === undefined) return [];
+  const field = `${coded.path}.erasureCoded`;
+  const version = sayVersion(cephVersion);
+  const message = `${field} describes an erasure coded pool, and Ceph ${version} can corrupt an object in such a pool (${fault.source}); update to ${versionWithout(fault)} or later`;
+  return [{ field, cause: version, message }];
 }
 
 const crashesOften = (version: string) =>

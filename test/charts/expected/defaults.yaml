@@ -10,10 +10,10 @@ kind: CephCluster
 metadata:
   name: rook-ceph
   namespace: rook-ceph
-  annotations: { ceph.rook.io/default-image: quay.io/ceph/ceph:v20.2.5 } # not in Rook's chart
+  annotations: { ceph.rook.io/default-image: quay.io/ceph/ceph:v20.2.6 } # not in Rook's chart
 spec:
   monitoring: { enabled: false, metricsDisabled: false } # Rook's chart ignores the value metricsDisabled
-  cephVersion: { image: quay.io/ceph/ceph:v20.2.5, allowUnsupported: false }
+  cephVersion: { image: quay.io/ceph/ceph:v20.2.6, allowUnsupported: false }
   cleanupPolicy:
     allowUninstallWithVolumes: false
     confirmation: ""

@@ -114,7 +114,7 @@ describe("restic and rclone with a claimed bucket", () => {
       await eventually("the RGW runs the new version", isUpdated, { seconds: 300, everyMs: 5000 });
 
       expect(await storeMessage()).toMatch(
-        /refuse uploads .* restic .*; update to 20.2.5 or later/,
+        /refuse uploads .* restic .*; update to 20.2.6 or later/,
       );
       await withBucket(resticRestores);
       await withBucket(rcloneRoundTrip("after"));

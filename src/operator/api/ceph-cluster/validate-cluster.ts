@@ -68,7 +68,7 @@ function checkCluster(spec: CephClusterSpec, normal: NormalizedClusterSpec, with
     add(
       "cephVersion.image",
       spec.cephVersion?.image,
-      "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.5",
+      "it must be a Ceph image, such as quay.io/ceph/ceph:v20.2.6",
     );
   if (!/^\/\S/.test(normal.dataDirHostPath))
     add(

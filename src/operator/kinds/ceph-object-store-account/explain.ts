@@ -17,9 +17,9 @@ export type AccountFact =
 export function explainAccount(fact: AccountFact): string {
   switch (fact.type) {
     case "tooOld":
-      return `The gateways of CephObjectStore ${fact.store} have no accounts; update Ceph to 20.2 or later`;
+      return `The gateways of CephObjectStore ${fact.store} have no accounts; update Ceph to 20.2.2 or later`;
     case "denied":
-      return `The gateways of CephObjectStore ${fact.store} do not let the operator read accounts; Ceph 19.2.3 lets nobody, so update it to 20.2. For an external store, give the operator's user the capability accounts=*`;
+      return `The gateways of CephObjectStore ${fact.store} do not let the operator read accounts; Ceph before 20.2.2 lets nobody, so update it. For an external store, give the operator's user the capability accounts=*`;
     case "idTaken":
       return `The store already has an account ${fact.id}, which was not created for this object; create the object with another spec.accountID`;
     case "adopted":

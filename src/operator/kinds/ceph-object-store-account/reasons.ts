@@ -10,7 +10,7 @@ export const storeAccountReasons = {
   AccountsNotSupported: {
     meaning:
       "the gateways run a Ceph version that does not support accounts, or that does not let the operator read accounts",
-    helps: "update Ceph to 20.2 or later",
+    helps: "update Ceph to 20.2.2 or later",
   },
   AccountTaken: {
     meaning:

@@ -9,7 +9,7 @@ export const versionFields = {
         "Allow Ceph versions newer than those that this operator supports.",
       ).meta(acts("reset")),
       image: text(
-        "Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.5. Changing it updates the daemons in the order that Ceph requires.",
+        "Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.6. Changing it updates the daemons in the order that Ceph requires.",
       ).meta(acts("reset")),
       imagePullPolicy: oneOf(
         ["IfNotPresent", "Always", "Never", ""],

@@ -188,7 +188,11 @@ spec:
         - path:
             type: {{ .access.host.pathType | default "PathPrefix" | quote }}
             value: {{ .access.host.path | default "/" | quote }}
+      {{- /* Argo CD reports a difference if Kubernetes adds its defaults inside a list */}}
       backendRefs:
-        - name: {{ .service | quote }}
+        - group: ""
+          kind: Service
+          name: {{ .service | quote }}
           port: {{ int .port }}
+          weight: 1
 {{- end }}

@@ -220,6 +220,7 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
   },
   ClassLacksParameter: rbdClass({}),
   ImageFeaturesRefused: rbdClass({ ...secretsOf("rbd"), imageFeatures: "layering,fast-diff" }),
+  ClassHasPoolSetting: rbdClass({ ...secretsOf("rbd"), compression_mode: "aggressive" }),
   ClassNamesWrongSecret: rbdClass(secretsOf("cephfs")),
 };
 

@@ -54,7 +54,7 @@ export function cephVersionSupport(version: CephVersion): "ok" | "tooOld" | "old
   if (!atLeast(version, 18, 2, 0)) return "tooOld";
   // vendors number their builds, and make their images from other systems
   if (!atLeast(version, 18, 2, 4) && version.build === 0) return "oldPython";
-  return version.major > 20 ? "tooNew" : "ok";
+  return version.major > 21 ? "tooNew" : "ok";
 }
 
 /**

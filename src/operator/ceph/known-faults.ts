@@ -4,7 +4,12 @@ import { type CephVersion, compareCephVersions } from "./ceph-version.ts";
  * The version to use in each release of Ceph. Advice stays within a release that has a mend, because
  * an update to the next one cannot be undone.
  */
-export const recommendedVersions = { 18: "18.2.7", 19: "19.2.9", 20: "20.2.6", 21: "21.2.2" } as const;
+export const recommendedVersions = {
+  18: "18.2.7",
+  19: "19.2.9",
+  20: "20.2.6",
+  21: "21.2.2",
+} as const;
 
 type Release = readonly [major: keyof typeof recommendedVersions, minor: number, extra: number];
 

@@ -33,6 +33,13 @@ export const classRules = {
     remedy: "Delete the class, and create it again with a corrected list.",
     find: refusedFeatures,
   },
+  ClassHasPoolSetting: {
+    ...ofClass,
+    meaning:
+      "The `parameters` of a StorageClass contain a setting of pools, such as `compression_mode`. The CSI drivers ignore it.",
+    remedy: "Put the setting into the `parameters` of the pool.",
+    find: poolSettings,
+  },
 } as const satisfies HazardRules;
 
 const prefix = "csi.storage.k8s.io/";
@@ -111,4 +118,16 @@ function whyRefused(list: string, mounter: string | undefined): string | undefin
   if (lacking !== undefined) return `add ${lacking[1]}, which ${lacking[0]} needs`;
   const needsNbd = features.includes("journaling") && mounter !== "rbd-nbd";
   return needsNbd ? "remove journaling, or set mounter to rbd-nbd" : undefined;
+}
+
+/** The settings of pools that people put into a class. The drivers have no such parameters. */
+const ofPools = /^(compression_\w+|pg_num(_min|_max)?|pg_autoscale_mode|target_size_\w+|bulk)$/;
+
+function poolSettings(object: KubeObject): HazardFinding[] {
+  const storageClass = object as StorageClass;
+  const keys = Object.keys(storageClass.parameters ?? {}).filter((key) => ofPools.test(key));
+  const [first] = keys;
+  if (first === undefined || driverOf(storageClass) === undefined) return [];
+  const message = `StorageClass ${object.metadata.name} has ${sayObjects(keys)} in its parameters, but the driver ignores the settings of pools; put them into the parameters of the pool`;
+  return [{ field: `parameters.${first}`, message }];
 }

@@ -72,7 +72,7 @@ spec:
   hostnames: [ceph.example.com]
   parentRefs: [{ name: internal, namespace: kube-system }]
   rules:
-    - backendRefs: [{ name: rook-ceph-mgr-dashboard, port: 8443 }]
+    - backendRefs: [{ group: "", kind: Service, name: rook-ceph-mgr-dashboard, port: 8443, weight: 1 }]
       matches: [{ path: { type: Exact, value: /ceph } }]
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -82,7 +82,7 @@ spec:
   hostnames: [photos.example.com]
   parentRefs: [{ name: internal }]
   rules:
-    - backendRefs: [{ name: rook-ceph-rgw-photos, port: 8080 }]
+    - backendRefs: [{ group: "", kind: Service, name: rook-ceph-rgw-photos, port: 8080, weight: 1 }]
       matches: [{ path: { type: Exact, value: /photos } }]
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -92,7 +92,7 @@ spec:
   hostnames: [videos.example.com]
   parentRefs: [{ name: internal }]
   rules:
-    - backendRefs: [{ name: rook-ceph-rgw-videos, port: 443 }]
+    - backendRefs: [{ group: "", kind: Service, name: rook-ceph-rgw-videos, port: 443, weight: 1 }]
       matches: [{ path: { type: PathPrefix, value: / } }]
 ---
 apiVersion: networking.k8s.io/v1

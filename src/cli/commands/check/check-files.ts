@@ -142,6 +142,7 @@ export async function checkFiles(
         ...unopened,
         ...unreadOverrides,
         ...missing,
+        ...units.flatMap(guessedChart),
         ...gaps,
         ...unknownImages,
         ...drivers.gaps,
@@ -275,6 +276,14 @@ function completenessOf(
     );
   };
   return (release?.missing.length ?? 0) > 0 || patches.some(isTarget) ? "base" : "whole";
+}
+
+/** Values that no release names get fewer rules, since a user's own chart may read them too. */
+function guessedChart({ form, release }: Unit): Unchecked[] {
+  if (form === "patch" || release === undefined || release.isNamed) return [];
+  const message =
+    "unknown keys and the chart's version; nothing names the chart of these values, so the command has assumed rook-ceph-cluster";
+  return [{ ...release.place, message }];
 }
 
 /** What the check of an object has left open. */

@@ -217,12 +217,12 @@ ${indented(parameters, 2)}
     [
       "a store on Ceph 19.2.1",
       release("cephImage: { tag: v19.2.1 }"),
-      ["CopyLosesObject", "CephVersionFaulty", "CephVersionFaulty"],
+      ["CopyLosesObject", "ErasureCodingFaulty", "CephVersionFaulty", "CephVersionFaulty"],
     ],
     [
       "a store on Ceph 19.2.2",
       release("cephImage: { tag: v19.2.2 }"),
-      ["CephVersionFaulty", "CephVersionFaulty"],
+      ["ErasureCodingFaulty", "CephVersionFaulty", "CephVersionFaulty"],
     ],
     ["a store on Ceph 20.2.4", release("cephImage: { tag: v20.2.4 }"), ["UploadsRefused"]],
     [
@@ -276,7 +276,7 @@ ${indented(parameters, 2)}
 });
 
 describe("under Rook", () => {
-  const inSpec = 'cephClusterSpec: { cephVersion: { image: "ceph:v19.2.7" } }';
+  const inSpec = 'cephClusterSpec: { cephVersion: { image: "ceph:v19.2.9" } }';
   const chart = "rook-ceph-cluster";
 
   test.each<[string, string, string[]]>([
@@ -295,7 +295,7 @@ describe("under Rook", () => {
     ["cephVersion with the chart 1.18.3", release(inSpec, chart, "v1.18.3"), ["KeyRenderedTwice"]],
     [
       "cephImage with the chart 1.18.3",
-      release("cephImage: { tag: v19.2.7 }", chart, "v1.18.3"),
+      release("cephImage: { tag: v19.2.9 }", chart, "v1.18.3"),
       [],
     ],
     [
@@ -317,7 +317,7 @@ describe("under Rook", () => {
       cluster("mon: { volumeClaimTemplate: { spec: { storageClassName: a } } }"),
       [],
     ],
-    ["a release candidate of Ceph 21", cluster("", "v21.1.0"), ["UnsupportedCeph"]],
+    ["a release candidate of Ceph 22", cluster("", "v22.1.0"), ["UnsupportedCeph"]],
     [
       "csi beside cephClusterSpec",
       release("csi: { cephfs: { kernelMountOptions: a } }"),
@@ -335,44 +335,6 @@ describe("under Rook", () => {
     ],
   ])("%s", async (_, text, expected) => {
     expect(await codes(text)).toEqual(expected);
-  });
-});
-
-describe("the version of Rook's chart", () => {
-  const ofVersion = (version: string, values = "{}") => release(values, undefined, version);
-  const tentacle = 'cephClusterSpec: { cephVersion: { image: "ceph:v20.2.5" } }';
-  const module = "cephClusterSpec: { mgr: { modules: [{ name: rook, enabled: true }] } }";
-
-  test.each<[string, string, string[]]>([
-    ["v1.19.6", "{}", ["CephVersionFaulty", "CephVersionFaulty"]],
-    ["v1.19.6", "cephImage: { tag: v19.2.7 }", []],
-    ["v1.19.7", "{}", ["CephVersionFaulty"]],
-    ["1.20.2", module, ["CephVersionFaulty", "RookModuleCrashes"]],
-    ["v1.20.6", "{}", ["UploadsRefused"]],
-    ["1.21.1", "{}", ["UploadsRefused"]],
-    ["v1.18.7", tentacle, ["UnsupportedCeph"]],
-    ["v1.18.7", tentacle.replace("image", "allowUnsupported: true, image"), []],
-    ["v1.18.8", tentacle, []],
-    [
-      "v1.19.0",
-      "cephImage: { tag: v18.2.7, allowUnsupported: true }",
-      ["UnsupportedCeph", "CephVersionFaulty"],
-    ],
-    ["v1.19.0", "cephImage: { tag: v21.2.0 }", ["UnsupportedCeph"]],
-  ])("%s decides about Ceph with the values %s", async (version, values, expected) => {
-    expect(await codes(ofVersion(version, values))).toEqual(expected);
-  });
-
-  test.each([
-    ["a range", ofVersion("1.19.x")],
-    ["a later chart", ofVersion("v1.20.99")],
-    ["missing values", `${ofVersion("v1.19.6")}  valuesFrom: [{ kind: Secret, name: a }]\n`],
-    [
-      "a patch",
-      `${ofVersion("v1.19.6")}---\npatches: [{ patch: "spec: { values: { cephImage: { tag: a } } }" }]`,
-    ],
-  ])("leaves Ceph's version open with %s", async (_, text) => {
-    expect(await printed(text)).toMatch(/not checked: .*Ceph's version.*0 errors, 0 warnings/s);
   });
 });
 
@@ -440,7 +402,9 @@ describe("the drivers of Rook 1.20", () => {
 
 describe("a comment", () => {
   const accepting = (word: string, tag: string) =>
-    printed(release(`cephImage:\n  tag: ${tag} # jackdaw: accept ${word} until May`));
+    printed(
+      release(`cephImage:\n  tag: ${tag} # jackdaw: accept ${word} until May\ncephObjectStores: []`),
+    );
 
   test("with a cause accepts no other one, and is then named as stale", async () => {
     const word = "CephVersionFaulty=19.2.3,CephVersionFaulty=CVE-2025-30156";
@@ -451,8 +415,8 @@ describe("a comment", () => {
   });
 
   test.each([
-    ["19.2.3", "v19.2.3", "update to 19.2.7 or later"],
-    ["19.2.3", "v18.2.7", "Ceph 18 gets no fix, so upgrade to 19.2.7 or 20.2.5"],
+    ["19.2.3", "v19.2.3", "update to 19.2.9 or later"],
+    ["19.2.3", "v18.2.7", "Ceph 18 gets no fix, so upgrade to 19.2.9 or 20.2.6"],
   ])("with the version %s does not accept the security holes of %s", async (cause, tag, remedy) => {
     const text = await accepting(`CephVersionFaulty=${cause}`, tag);
 

@@ -162,8 +162,10 @@ function objectsNamed(kind: string, name: string, { documents }: Repository): Wr
   );
 }
 
-/** The OCIRepositories or HelmCharts that the spec of a HelmRelease refers to. */
+/** The OCIRepositories or HelmCharts that the spec of a HelmRelease contains or refers to. */
 function sourcesOfFlux(spec: Written, repository: Repository): Written[] {
+  const inline = spec.at("chart");
+  if (inline.at("kind").text === "OCIRepository") return [inline];
   const reference = spec.at("chartRef");
   return objectsNamed(reference.at("kind").text, reference.at("name").text, repository);
 }

@@ -365,7 +365,8 @@ describe("what hurts", () => {
       ["read affinity (", "cephx"],
     ],
     ["v20.2.5", [], []],
-    ["v21.2.0", ["set cephVersion.allowUnsupported"], ["newer than the Ceph 20"]],
+    ["v21.2.2", [], []],
+    ["v22.2.0", ["set cephVersion.allowUnsupported"], ["newer than the Ceph 21"]],
   ])("is told by the tag %s", async (tag, forJackdaw, forRook) => {
     const files = { "a.yaml": cluster("", `quay.io/ceph/ceph:${tag}`) };
     expect([await said(files), await said(files, "rook")]).toEqual([

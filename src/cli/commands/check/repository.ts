@@ -38,7 +38,7 @@ const aboutCharts = /rook-ceph-(?:cluster|operator)|charts\/rook-ceph\b|rook\/ro
 
 /** What may install CSI drivers or their accounts, or has the operator's values for them. */
 const aboutDrivers =
-  /ceph-csi-drivers|plugin-sa\b|charts\.rook\.io|chart\W+(?:[\w-]+\/)?rook-ceph\b|chartRef:.{0,100}(?:rook|ceph|csi)/s;
+  /ceph-csi-drivers|plugin-sa\b|charts\.rook\.io|chart\W+(?:[\w-]+\/)?rook-ceph\b|oci:\S+\/rook-ceph\b|chartRef:.{0,100}(?:rook|ceph|csi)/s;
 
 /**
  * Reads what may concern Ceph. Parsing takes nearly all the time of a run, so a search in the text

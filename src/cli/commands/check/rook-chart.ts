@@ -6,7 +6,13 @@ import { confOfValue, valuesOf } from "./chart.ts";
 import { type FieldFinding, warning } from "./finding.ts";
 import type { Release } from "./releases.ts";
 import type { Unchecked } from "./repository.ts";
-import { ignoresCephImage, minorOf, supportedCephOf, unknownTag } from "./rook-versions.ts";
+import {
+  ignoresCephImage,
+  minorOf,
+  rendersCephVersionTwice,
+  supportedCephOf,
+  unknownTag,
+} from "./rook-versions.ts";
 import type { Unit } from "./units.ts";
 import { unsupportedCeph } from "./unsupported-ceph.ts";
 import type { Place, Written } from "./written.ts";
@@ -51,7 +57,7 @@ function misplacedImage(release: Release): (FieldFinding & Place)[] {
     const isRemoved = release.layers.some((layer) => layer.at("cephImage").value === null);
     const field = "cephClusterSpec.cephVersion";
     const message = `Rook's chart ${minor === 18 ? "1.18.3" : `1.${minor}`} writes cephVersion itself, so with the value ${field} the key occurs twice, which Flux and Kustomize refuse; use cephImage instead`;
-    if (!inSpec.isMap || isRemoved) return [];
+    if (!inSpec.isMap || isRemoved || !rendersCephVersionTwice(release)) return [];
     return [{ ...inSpec.place, ...warning("KeyRenderedTwice", "rule", field, message) }];
   }
   const message = `the value cephImage has no effect in Rook's chart 1.${minor}; use cephClusterSpec.cephVersion`;

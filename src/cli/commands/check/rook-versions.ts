@@ -7,7 +7,7 @@ type Row = readonly [
   first: number,
   last: number,
   defaultTag: string,
-  supportedCeph?: readonly number[],
+  supportedCeph: readonly number[],
 ];
 
 /** From the chart's values.yaml and the operator's version.go at each of Rook's tags. */
@@ -22,13 +22,11 @@ const rows: readonly Row[] = [
   [18, 8, 11, "v19.2.3", [18, 19, 20]],
   [19, 0, 6, "v19.2.3", [19, 20]],
   [19, 7, 8, "v19.2.4", [19, 20]],
-  [19, 9, 10, "v19.2.6", [19, 20]],
+  [19, 9, 12, "v19.2.6", [19, 20]],
   [20, 0, 1, "v20.2.1", [19, 20]],
   [20, 2, 4, "v20.2.2", [19, 20]],
-  [20, 5, 6, "v20.2.4", [19, 20]],
-  // From users' reports. They do not say whether a release after 1.21.0 supports Ceph 21.
-  [21, 0, 0, "v20.2.4", [19, 20]],
-  [21, 1, 3, "v20.2.4"],
+  [20, 5, 11, "v20.2.4", [19, 20]],
+  [21, 0, 5, "v20.2.4", [19, 20, 21]],
 ];
 
 /** The 20 of a chart 1.20.3 or 1.20.x; undefined if the files do not tell. */
@@ -37,8 +35,13 @@ export function minorOf({ version = "" }: Release): number | undefined {
   return minor === undefined ? undefined : Number(minor);
 }
 
+/** The 3 of a chart 1.20.3; not a number for a range. */
+function patchOf({ version = "" }: Release): number {
+  return Number(/^v?1\.\d+\.(\d+)(?:@|$)/.exec(version)?.[1]);
+}
+
 function rowOf(release: Release): Row | undefined {
-  const patch = Number(/^v?1\.\d+\.(\d+)(?:@|$)/.exec(release.version ?? "")?.[1]);
+  const patch = patchOf(release);
   return rows.find(
     ([minor, first, last]) => minor === minorOf(release) && first <= patch && patch <= last,
   );
@@ -67,4 +70,14 @@ export function supportedCephOf(release: Release): readonly number[] | undefined
 export function ignoresCephImage(release: Release): boolean {
   const minor = minorOf(release);
   return minor !== undefined && minor < 19 && !/^v?1\.18\.3$/.test(release.version ?? "");
+}
+
+/**
+ * Whether the chart writes `cephVersion` from `cephImage` even if `cephClusterSpec` has that key.
+ * From 1.21.5 on it does not, and a range of 1.21 stands for its latest release.
+ */
+export function rendersCephVersionTwice(release: Release): boolean {
+  const minor = minorOf(release);
+  if (minor === undefined || ignoresCephImage(release)) return false;
+  return minor < 21 || (minor === 21 && patchOf(release) < 5);
 }

@@ -19,7 +19,7 @@ export function unsupportedCeph(cephVersion: Written, operator: Operator): Field
   if (support === "ok" || isAllowed) return [];
   const found = (message: string) => [warning("UnsupportedCeph", "rule", field, message)];
   if (operator === "rook") {
-    const message = `${field} is ${image}, newer than the Ceph 20 that Rook is known to support; use 20.2, or set cephVersion.allowUnsupported`;
+    const message = `${field} is ${image}, newer than the Ceph 21 that Rook is known to support; if your Rook does not support it, set cephVersion.allowUnsupported`;
     // an older Rook may support an older Ceph
     return support === "tooNew" ? found(message) : [];
   }

@@ -74,7 +74,7 @@ export function sayUnsupported(
     case "oldPython":
       return `${holds}, whose official image has Python 3.6, and the operator's programs need 3.9; use ${recommendedVersions[18]} or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;
     case "tooNew":
-      return `${holds}, newer than the supported 20.2; set cephVersion.allowUnsupported to use it anyway`;
+      return `${holds}, newer than the supported 21.2; set cephVersion.allowUnsupported to use it anyway`;
   }
 }
 

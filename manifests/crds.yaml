@@ -85,7 +85,7 @@ spec:
                       description: Allow Ceph versions newer than those that this operator supports.
                     image:
                       type: string
-                      description: Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.5. Changing it updates the daemons in the order that Ceph requires.
+                      description: Image of all Ceph daemons, such as quay.io/ceph/ceph:v20.2.6. Changing it updates the daemons in the order that Ceph requires.
                     imagePullPolicy:
                       type: string
                       description: When nodes pull the image. Defaults to IfNotPresent.
@@ -616,6 +616,9 @@ spec:
                       description: Maximum number of OSDs to update at the same time.
                       format: int32
                       minimum: 1
+                    osdUpdateFailureDomain:
+                      type: string
+                      description: Type of CRUSH bucket, such as host, that OSDs must share to be updated at the same time. An OSD without such a bucket is updated alone. The OSDs always share the smallest failure domain of the pools, too.
                     scheduleAlways:
                       type: boolean
                       description: Use the listed nodes even if they are unschedulable.
@@ -1800,12 +1803,67 @@ spec:
                     interval:
                       type: string
                       description: Interval between metric collections, such as 10s.
+                    metricRelabelings:
+                      type: array
+                      description: Relabeling rules of Prometheus for the samples of the mgrs and exporters, for example to drop metrics.
+                      maxItems: 100
+                      items:
+                        type: object
+                        properties:
+                          action:
+                            type: string
+                            description: What the rule does. Defaults to replace.
+                            enum:
+                              - replace
+                              - Replace
+                              - keep
+                              - Keep
+                              - drop
+                              - Drop
+                              - hashmod
+                              - HashMod
+                              - labelmap
+                              - LabelMap
+                              - labeldrop
+                              - LabelDrop
+                              - labelkeep
+                              - LabelKeep
+                              - lowercase
+                              - Lowercase
+                              - uppercase
+                              - Uppercase
+                              - keepequal
+                              - KeepEqual
+                              - dropequal
+                              - DropEqual
+                          modulus:
+                            type: integer
+                            description: Divisor for the action hashmod.
+                            format: int64
+                            minimum: 0
+                          regex:
+                            type: string
+                            description: Regular expression that the joined values of `sourceLabels` must match.
+                          replacement:
+                            type: string
+                            description: Value that the action replace writes.
+                          separator:
+                            type: string
+                            description: Text between the values of `sourceLabels`.
+                          sourceLabels:
+                            type: array
+                            description: Labels whose values the rule reads.
+                            items:
+                              type: string
+                          targetLabel:
+                            type: string
+                            description: Label that the rule writes.
                     metricsDisabled:
                       type: boolean
                       description: Disable the metrics of mgrs and exporters.
                     metricsTLS:
                       type: object
-                      description: "HTTPS for the metrics of the mgrs. No effect: the operator sets up only HTTP."
+                      description: "HTTPS for the metrics of the mgrs. No effect: the operator sets up only HTTP, and removes the options for HTTPS that Rook has set in Ceph."
                       nullable: true
                       x-kubernetes-preserve-unknown-fields: true
                       properties:
@@ -1817,6 +1875,64 @@ spec:
                       description: Metrics port of the mgrs. Defaults to 9283.
                       minimum: 0
                       maximum: 65535
+                    relabelings:
+                      type: array
+                      description: Relabeling rules of Prometheus for the targets of the mgrs and exporters. They follow the operator's own rules. The alerts tell clusters apart by the label `cluster`, so keep that label unique.
+                      maxItems: 100
+                      items:
+                        type: object
+                        properties:
+                          action:
+                            type: string
+                            description: What the rule does. Defaults to replace.
+                            enum:
+                              - replace
+                              - Replace
+                              - keep
+                              - Keep
+                              - drop
+                              - Drop
+                              - hashmod
+                              - HashMod
+                              - labelmap
+                              - LabelMap
+                              - labeldrop
+                              - LabelDrop
+                              - labelkeep
+                              - LabelKeep
+                              - lowercase
+                              - Lowercase
+                              - uppercase
+                              - Uppercase
+                              - keepequal
+                              - KeepEqual
+                              - dropequal
+                              - DropEqual
+                          modulus:
+                            type: integer
+                            description: Divisor for the action hashmod.
+                            format: int64
+                            minimum: 0
+                          regex:
+                            type: string
+                            description: Regular expression that the joined values of `sourceLabels` must match.
+                          replacement:
+                            type: string
+                            description: Value that the action replace writes.
+                          separator:
+                            type: string
+                            description: Text between the values of `sourceLabels`.
+                          sourceLabels:
+                            type: array
+                            description: Labels whose values the rule reads.
+                            items:
+                              type: string
+                          targetLabel:
+                            type: string
+                            description: Label that the rule writes.
+                    scrapeClass:
+                      type: string
+                      description: Scrape class of the ServiceMonitors. A Prometheus that does not define this class ignores them.
                     scrapeTimeoutSeconds:
                       type: integer
                       description: Seconds that Prometheus waits for the metrics of a mgr or an exporter. It must not exceed `interval`, or 10 if `interval` is not set.
@@ -3417,6 +3533,18 @@ spec:
                       enum:
                         - isa
                         - jerasure
+                    technique:
+                      type: string
+                      description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                      enum:
+                        - reed_sol_van
+                        - cauchy
+                        - reed_sol_r6_op
+                        - cauchy_orig
+                        - cauchy_good
+                        - liberation
+                        - blaum_roth
+                        - liber8tion
                     stripeUnit:
                       type: string
                       description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -3959,6 +4087,18 @@ spec:
                           enum:
                             - isa
                             - jerasure
+                        technique:
+                          type: string
+                          description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                          enum:
+                            - reed_sol_van
+                            - cauchy
+                            - reed_sol_r6_op
+                            - cauchy_orig
+                            - cauchy_good
+                            - liberation
+                            - blaum_roth
+                            - liber8tion
                         stripeUnit:
                           type: string
                           description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -4166,6 +4306,18 @@ spec:
                             enum:
                               - isa
                               - jerasure
+                          technique:
+                            type: string
+                            description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                            enum:
+                              - reed_sol_van
+                              - cauchy
+                              - reed_sol_r6_op
+                              - cauchy_orig
+                              - cauchy_good
+                              - liberation
+                              - blaum_roth
+                              - liber8tion
                           stripeUnit:
                             type: string
                             description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -5507,6 +5659,18 @@ spec:
                           enum:
                             - isa
                             - jerasure
+                        technique:
+                          type: string
+                          description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                          enum:
+                            - reed_sol_van
+                            - cauchy
+                            - reed_sol_r6_op
+                            - cauchy_orig
+                            - cauchy_good
+                            - liberation
+                            - blaum_roth
+                            - liber8tion
                         stripeUnit:
                           type: string
                           description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -5709,6 +5873,18 @@ spec:
                           enum:
                             - isa
                             - jerasure
+                        technique:
+                          type: string
+                          description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                          enum:
+                            - reed_sol_van
+                            - cauchy
+                            - reed_sol_r6_op
+                            - cauchy_orig
+                            - cauchy_good
+                            - liberation
+                            - blaum_roth
+                            - liber8tion
                         stripeUnit:
                           type: string
                           description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -5879,7 +6055,7 @@ spec:
                           storageClasses:
                             type: array
                             description: Storage classes in addition to STANDARD.
-                            maxItems: 10
+                            maxItems: 32
                             items:
                               type: object
                               required:
@@ -11039,6 +11215,18 @@ spec:
                           enum:
                             - isa
                             - jerasure
+                        technique:
+                          type: string
+                          description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                          enum:
+                            - reed_sol_van
+                            - cauchy
+                            - reed_sol_r6_op
+                            - cauchy_orig
+                            - cauchy_good
+                            - liberation
+                            - blaum_roth
+                            - liber8tion
                         stripeUnit:
                           type: string
                           description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -11241,6 +11429,18 @@ spec:
                           enum:
                             - isa
                             - jerasure
+                        technique:
+                          type: string
+                          description: Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.
+                          enum:
+                            - reed_sol_van
+                            - cauchy
+                            - reed_sol_r6_op
+                            - cauchy_orig
+                            - cauchy_good
+                            - liberation
+                            - blaum_roth
+                            - liber8tion
                         stripeUnit:
                           type: string
                           description: "Size of the stripe unit: the consecutive data of an object in one chunk."
@@ -11411,7 +11611,7 @@ spec:
                           storageClasses:
                             type: array
                             description: Storage classes in addition to STANDARD.
-                            maxItems: 10
+                            maxItems: 32
                             items:
                               type: object
                               required:

@@ -33,6 +33,11 @@ toolbox:
   resources:
     limits: { memory: 1Gi }
     requests: { cpu: 100m, memory: 128Mi }
+  # Added to the toolbox's Pod, in the form that Kubernetes has for each.
+  additionalEnv: []
+  additionalEnvFrom: []
+  additionalVolumes: []
+  additionalVolumeMounts: []
 
 monitoring:
   # ServiceMonitors; requires the Prometheus Operator.
@@ -40,7 +45,12 @@ monitoring:
   metricsDisabled: false
   # How often Prometheus reads the metrics, such as 10s.
   interval:
-  # Settings of ceph-exporter, as in the CephCluster.
+  # The following values are the fields of the CephCluster's `monitoring` with the same names.
+  scrapeTimeoutSeconds:
+  scrapeClass:
+  relabelings:
+  metricRelabelings:
+  metricsTLS:
   exporter:
   externalMgrEndpoints:
   externalMgrPrometheusPort:

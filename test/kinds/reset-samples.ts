@@ -118,6 +118,8 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
         externalMgrPrometheusPort: 9285,
         port: 9284,
         scrapeTimeoutSeconds: 5,
+        scrapeClass: "storage",
+        ...each("relabelings metricRelabelings", [{ targetLabel: "site", replacement: "east" }]),
       },
       healthCheck: {
         daemonHealth: {
@@ -197,6 +199,7 @@ const ofCluster: readonly Omit<ResetSample, "kind">[] = [
         migration: { confirmation: "yes-really-migrate-osds" },
         nodes: [{ name: "node1", ...selection, resources }],
         osdMaxUpdatesInParallel: 3,
+        osdUpdateFailureDomain: "rack",
         store: { updateStore: "yes-really-update-store" },
       },
     },

@@ -11,16 +11,16 @@ import { objectOf } from "./store-objects.ts";
 
 /**
  * Installs the CRD of CephObjectStoreUser as a later Rook may have it, and stores the user `ann`
- * with its field `tenant`.
+ * with its fields `tenant` and `comment`.
  */
 export function storeNewerFields(store: TypedStore, namespace: string): void {
   const crd = crdOf({
     ...storeUserCrd,
-    spec: storeUserSpec.extend({ tenant: z.string().optional() }),
+    spec: storeUserSpec.extend({ tenant: z.string().optional(), comment: z.string().optional() }),
   });
   const present = store.get(CustomResourceDefinition, crd.metadata);
   if (present === undefined) store.create(CustomResourceDefinition, crd);
   else store.change(CustomResourceDefinition, present, ({ metadata }) => ({ ...crd, metadata }));
-  const spec = { store: "my-store", displayName: "Ann", tenant: "team" };
+  const spec = { store: "my-store", displayName: "Ann", tenant: "team", comment: "new" };
   store.create(CephObjectStoreUser, objectOf(CephObjectStoreUser, `${namespace}/ann`, spec));
 }

@@ -122,7 +122,12 @@ function fieldsOf(crds: string): Readonly<Record<string, FieldSchema>> {
   const pool = specOf("CephBlockPool");
   return {
     cephClusterSpec: cluster,
-    "monitoring.exporter": cluster.properties?.["monitoring"]?.properties?.["exporter"] ?? {},
+    ...Object.fromEntries(
+      ["exporter", "relabelings", "metricRelabelings", "metricsTLS"].map((name) => [
+        `monitoring.${name}`,
+        cluster.properties?.["monitoring"]?.properties?.[name] ?? {},
+      ]),
+    ),
     "cephBlockPools[].spec": pool,
     "cephECBlockPools[].spec": {
       type: "object",

@@ -14,10 +14,20 @@ toolbox:
   priorityClassName: {}
   containerSecurityContext: {}
   resources: {}
+  additionalEnv: {}
+  additionalEnvFrom: {}
+  additionalVolumes: {}
+  additionalVolumeMounts: {}
 monitoring:
   enabled: {}
   metricsDisabled: {}
   interval: {}
+  scrapeTimeoutSeconds: {}
+  scrapeClass: {}
+  relabelings: {}
+  metricRelabelings: {}
+  metricsTLS:
+    secretName: {}
   exporter:
     hostNetwork: {}
     perfCountersPrioLimit: {}

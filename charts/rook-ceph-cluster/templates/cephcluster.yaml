@@ -1,5 +1,5 @@
 {{- include "common.readValues" . }}
-{{- $monitoring := pick .Values.monitoring "enabled" "metricsDisabled" "exporter" "externalMgrEndpoints" "externalMgrPrometheusPort" "interval" }}
+{{- $monitoring := pick .Values.monitoring "enabled" "metricsDisabled" "exporter" "externalMgrEndpoints" "externalMgrPrometheusPort" "interval" "scrapeTimeoutSeconds" "scrapeClass" "relabelings" "metricRelabelings" "metricsTLS" }}
 {{- range $name, $value := $monitoring }}
 {{- if not (or $value (kindIs "bool" $value)) }}{{ $monitoring = omit $monitoring $name }}{{ end }}
 {{- end }}

@@ -61,6 +61,13 @@ spec:
             - name: ROOK_CEPH_USERNAME
               valueFrom:
                 secretKeyRef: { name: rook-ceph-mon, key: ceph-username }
+            {{- with .additionalEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .additionalEnvFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           startupProbe:
             exec:
               command: [test, -s, /etc/ceph/keyring]
@@ -78,6 +85,9 @@ spec:
             - { name: ceph-config, mountPath: /etc/ceph }
             - { name: cluster, mountPath: /etc/rook, readOnly: true }
             - { name: admin-secret, mountPath: /var/lib/rook-ceph-mon, readOnly: true }
+            {{- with .additionalVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: ceph-config
           emptyDir: {}
@@ -95,5 +105,8 @@ spec:
           secret:
             secretName: rook-ceph-mon
             items: [{ key: ceph-secret, path: secret.keyring }]
+        {{- with .additionalVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
 {{- end }}
 {{- end }}

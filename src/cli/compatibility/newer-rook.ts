@@ -12,7 +12,7 @@ import { ownCrds } from "./own-crds.ts";
 const knownMinor = 21;
 
 /** The newest release of Rook whose fields the operator knows. Patch releases add fields, too. */
-export const knownRook = `1.${knownMinor}.2`;
+export const knownRook = `1.${knownMinor}.5`;
 
 /**
  * The warning about a version of Rook, such as `v1.22.0`, that is newer than the known one;
@@ -51,11 +51,16 @@ export async function loadResources(): Promise<SimResource[]> {
 
 /** The fields of stored objects that the CRDs of this release lack. */
 export interface DroppedFields {
-  /** One for each field. */
+  /** One for each field, except those in `refusals`. */
   readonly warnings: readonly string[];
+  /** One for each field without which its object would stand for something else in Ceph. */
+  readonly refusals: readonly string[];
   /** What the user may not list: `objectbuckets`, `cephclusters outside namespace rook-ceph`. */
   readonly unseen: readonly string[];
 }
+
+/** In any kind, these would say which pool, file system or user an object stands for. */
+const namingFields = ["spec.name", "spec.tenant"];
 
 /**
  * Looks at all namespaces, because CRDs apply to all; only at `namespace` for a kind that the user
@@ -83,17 +88,26 @@ export async function droppedFields(kube: KubeReader, namespace?: string): Promi
         (field) => ({ field, name }),
       );
     });
-    return [...Map.groupBy(dropped, ({ field }) => field)].map(
-      ([field, holders]) =>
-        `Jackdaw's CRDs would drop ${field} of ${resource.kind} ${sayObjects(holders.map(({ name }) => name))}; remove the field first, or stay with Rook`,
-    );
+    return [...Map.groupBy(dropped, ({ field }) => field)].map(([field, holders]) => ({
+      field,
+      objects: `${resource.kind} ${sayObjects(holders.map(({ name }) => name))}`,
+    }));
   });
-  const warnings = (await Promise.all(ofKinds)).flat();
-  return { warnings, unseen: unseen.sort() };
+  const warnings: string[] = [];
+  const refusals: string[] = [];
+  for (const { field, objects } of (await Promise.all(ofKinds)).flat()) {
+    const loss = `Jackdaw's CRDs would drop ${field} of ${objects}`;
+    if (namingFields.includes(field))
+      refusals.push(`${loss}, which would then name something else in Ceph; stay with Rook`);
+    else warnings.push(`${loss}; remove the field first, or stay with Rook`);
+  }
+  return { warnings, refusals, unseen: unseen.sort() };
 }
 
 /** What a plan says about the dropped fields. */
-export function droppedFieldWarnings({ warnings, unseen }: DroppedFields): readonly string[] {
+export function droppedFieldWarnings(dropped: DroppedFields): readonly string[] {
+  const { unseen } = dropped;
+  const warnings = [...dropped.refusals, ...dropped.warnings];
   if (unseen.length === 0) return warnings;
   const gap = `You lack the right to list some objects, so the plan has not looked at ${sayObjects(unseen, 5)}`;
   return [

@@ -173,8 +173,9 @@ describe("the check of an installation", () => {
       expect.arrayContaining([
         expect.stringContaining("warning: Rook v1.22.1 is newer than 1.21"),
         expect.stringContaining(
-          "warning: Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann",
+          "failed: Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann",
         ),
+        expect.stringContaining("warning: Jackdaw's CRDs would drop spec.comment of"),
       ]),
     );
   });

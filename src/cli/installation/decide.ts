@@ -325,8 +325,9 @@ function droppedFields({ dropped }: Installation): Verdict[] {
     message: `stored objects may have fields that Jackdaw's CRDs lack: ${why}`,
   });
   if ("failure" in dropped) return [unknown(dropped.failure)];
-  const { warnings, unseen } = dropped.value;
+  const { warnings, refusals, unseen } = dropped.value;
   return [
+    ...refusals.map((message) => failed(message)),
     ...warnings.map((message) => warning(message)),
     ...(unseen.length > 0 ? [unknown(`you may not list ${sayObjects(unseen)}`)] : []),
   ];

@@ -151,7 +151,9 @@ export async function observeInstallation(
   const [crds, dropped, rights, admissions, nodes, pods, drivers, classes, hasSnapshotKinds] =
     await Promise.all([
       see(crdsOf(kube)),
-      operator === undefined ? see(droppedFields(kube)) : { value: { warnings: [], unseen: [] } },
+      operator === undefined
+        ? see(droppedFields(kube))
+        : { value: { warnings: [], refusals: [], unseen: [] } },
       "failure" in operators || judgedFor === "rook"
         ? {
             failure:

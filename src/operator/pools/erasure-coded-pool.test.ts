@@ -37,6 +37,18 @@ describe("an erasure coded pool", () => {
     });
   });
 
+  test("gets its technique, which cannot change", async () => {
+    const withTechnique = (technique: string) =>
+      ({ erasureCoded: { ...coded.erasureCoded, algorithm: "isa", technique } }) as PoolSpec;
+    await settle(withTechnique("cauchy"));
+
+    expect((await ensure(withTechnique("cauchy"))).outcome).toEqual({ state: "done" });
+    expect((await ensure(withTechnique("reed_sol_van"))).outcome).toMatchObject({
+      reason: "PoolTypeConflict",
+      message: expect.stringContaining("technique cauchy, but the spec asks for reed_sol_van"),
+    });
+  });
+
   test("is not changed by another pass", async () => {
     await settle(coded);
     changes();

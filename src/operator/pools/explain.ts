@@ -204,6 +204,8 @@ function sayConflict(conflict: PoolConflict): string {
       const { has, asked } = conflict;
       return `has ${has.data ?? "?"} data and ${has.coding ?? "?"} coding chunks, but the spec asks for ${asked.data} and ${asked.coding}`;
     }
+    case "otherTechnique":
+      return `uses erasure code technique ${conflict.has}, but the spec asks for ${visible(conflict.asked)}`;
     case "otherPlugin":
       return `uses erasure code plugin ${conflict.has}, but the spec asks for ${visible(conflict.asked)}`;
   }

@@ -38,8 +38,12 @@ export type PoolConflict =
       readonly has: { readonly data: string | undefined; readonly coding: string | undefined };
       readonly asked: { readonly data: number; readonly coding: number };
     }
-  /** Erasure code plugins. */
-  | { readonly type: "otherPlugin"; readonly has: string; readonly asked: string };
+  /** Erasure code plugins, or their techniques. */
+  | {
+      readonly type: "otherPlugin" | "otherTechnique";
+      readonly has: string;
+      readonly asked: string;
+    };
 
 /** An accepted difference from the spec. */
 export type SettingsRemark =
@@ -151,7 +155,7 @@ function conflictOf(
   const isCoded = pool.type === 3;
   if (isErasureCoded(spec) !== isCoded)
     return { type: isCoded ? "isErasureCoded" : "isReplicated" };
-  const { dataChunks = 0, codingChunks = 0, algorithm } = spec.erasureCoded ?? {};
+  const { dataChunks = 0, codingChunks = 0, algorithm, technique } = spec.erasureCoded ?? {};
   if (!isCoded || profile === undefined) return undefined;
   const { k, m, plugin } = profile;
   if (Number(k) !== dataChunks || Number(m) !== codingChunks)
@@ -160,9 +164,12 @@ function conflictOf(
       has: { data: k, coding: m },
       asked: { data: dataChunks, coding: codingChunks },
     };
-  return algorithm && plugin !== undefined && plugin !== algorithm
-    ? { type: "otherPlugin", has: plugin, asked: algorithm }
-    : undefined;
+  if (algorithm && plugin !== undefined && plugin !== algorithm)
+    return { type: "otherPlugin", has: plugin, asked: algorithm };
+  const has = profile["technique"];
+  if (technique && has !== undefined && has !== technique)
+    return { type: "otherTechnique", has, asked: technique };
+  return undefined;
 }
 
 /** Values that Ceph reports by leaving out the setting. */

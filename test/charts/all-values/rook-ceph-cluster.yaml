@@ -11,9 +11,17 @@ toolbox:
   image: quay.io/ceph/ceph:v20.2.4
   tolerations: [{ key: storage, operator: Exists }]
   priorityClassName: system-cluster-critical
+  additionalEnv: [{ name: AWS_REGION, value: east }]
+  additionalEnvFrom: [{ secretRef: { name: s3-keys } }]
+  additionalVolumes: [{ name: scratch, emptyDir: { medium: Memory } }]
+  additionalVolumeMounts: [{ name: scratch, mountPath: /scratch }]
 monitoring:
   enabled: true
   interval: 15s
+  scrapeTimeoutSeconds: 12
+  scrapeClass: storage
+  relabelings: [{ targetLabel: site, replacement: east }]
+  metricRelabelings: [{ action: drop, sourceLabels: [__name__], regex: ceph_pg_.* }]
   exporter: { perfCountersPrioLimit: 5 }
   externalMgrEndpoints: [{ ip: 192.0.2.1 }]
   externalMgrPrometheusPort: 9283

@@ -223,6 +223,11 @@ function clusterSpecOf(values: Written, isPartial: boolean): Written {
     "externalMgrEndpoints",
     "externalMgrPrometheusPort",
     "interval",
+    "scrapeTimeoutSeconds",
+    "scrapeClass",
+    "relabelings",
+    "metricRelabelings",
+    "metricsTLS",
   ];
   const isSet = ({ value, children }: Written) =>
     typeof value === "object" ? children.size > 0 : value !== 0;

@@ -95,7 +95,7 @@ describe("the fields of Rook's patch releases", () => {
 
   test("are known up to the release that a warning names", async () => {
     expect(await findingsOf(cluster({ ofNextRelease: true }), "rook")).toMatchObject([
-      { severity: "warning", message: expect.stringContaining("Rook 1.21.2 does not have it") },
+      { severity: "warning", message: expect.stringContaining("Rook 1.21.5 does not have it") },
     ]);
   });
 });

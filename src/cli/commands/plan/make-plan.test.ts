@@ -253,7 +253,8 @@ describe("a plan", () => {
 
       expect((await plan()).warnings).toEqual([
         ...warnings,
-        "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
+        "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann, which would then name something else in Ceph; stay with Rook",
+        "Jackdaw's CRDs would drop spec.comment of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
       ]);
     },
   );
@@ -277,6 +278,7 @@ describe("a plan", () => {
       (await planIn(world, { namespace: only, kube: { ...world.kube, list } })).warnings,
     ).toEqual([
       expect.stringContaining("would drop spec.tenant"),
+      expect.stringContaining("would drop spec.comment"),
       expect.stringContaining(`${words};`),
     ]);
   });

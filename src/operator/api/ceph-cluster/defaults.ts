@@ -47,6 +47,8 @@ export interface NormalizedClusterSpec {
     waitForOsdMs: number;
     /** Maximum number of OSDs to update at once. */
     osdsAtOnce: number;
+    /** The type of bucket that OSDs must share to be updated at once, if the user names one. */
+    osdDomain: string | undefined;
   };
   dataDirHostPath: string;
   mon: NormalizedMon;
@@ -82,6 +84,9 @@ export interface NormalizedClusterSpec {
     interval: string | undefined;
     /** Undefined for Prometheus' default. */
     scrapeTimeoutSeconds: number | undefined;
+    scrapeClass: string | undefined;
+    relabelings: readonly Relabeling[];
+    metricRelabelings: readonly Relabeling[];
     exporter: {
       hostNetwork: boolean;
       /** Exporters leave out performance counters with a lower priority. */
@@ -242,6 +247,7 @@ export function withDefaults(spec: CephClusterSpec): NormalizedClusterSpec {
       needsCleanPgs: spec.upgradeOSDRequiresHealthyPGs ?? false,
       waitForOsdMs: (spec.waitTimeoutForHealthyOSDInMinutes || 10) * 60_000,
       osdsAtOnce: spec.storage?.osdMaxUpdatesInParallel || 20,
+      osdDomain: spec.storage?.osdUpdateFailureDomain || undefined,
     },
     dataDirHostPath: (spec.dataDirHostPath ?? "").replace(/(?<!\/)\/+$/, ""),
     mon: monOf(mon ?? {}),
@@ -317,6 +323,11 @@ function logCollectorOf({
   };
 }
 
+/** A relabeling rule of Prometheus. */
+export type Relabeling = NonNullable<
+  NonNullable<CephClusterSpec["monitoring"]>["relabelings"]
+>[number];
+
 /** Seconds between two scrapes of Prometheus, if the spec has no `monitoring.interval`. */
 export const usualScrapeSeconds = 10;
 
@@ -327,6 +338,9 @@ function monitoringOf(
     port,
     interval,
     scrapeTimeoutSeconds,
+    scrapeClass,
+    relabelings,
+    metricRelabelings,
     exporter,
   }: NonNullable<CephClusterSpec["monitoring"]>,
   { hostNetwork }: NormalizedNetwork,
@@ -338,6 +352,9 @@ function monitoringOf(
     ...mgrPorts(port, 9283, dashboard?.port),
     interval: secondsOf(interval),
     scrapeTimeoutSeconds,
+    scrapeClass: scrapeClass || undefined,
+    relabelings: relabelings ?? [],
+    metricRelabelings: metricRelabelings ?? [],
     exporter: {
       hostNetwork: exporter?.hostNetwork ?? hostNetwork,
       prioLimit: exporter?.perfCountersPrioLimit ?? 5,

@@ -87,6 +87,7 @@ export const claimCrd: Readonly<CrdDefinition> = {
   description:
     "A request for a bucket. The operator writes the bucket's address to a ConfigMap and its keys to a Secret, both with the claim's name.",
   columns: [
+    column("StorageClass", "string", ".spec.storageClassName"),
     column("Bucket", "string", ".spec.bucketName", "wide"),
     ...phaseAndAge,
     readyColumn,
@@ -105,8 +106,11 @@ export const bucketCrd: Readonly<CrdDefinition> = {
   shortNames: ["ob", "obs"],
   description: "The bucket to which an ObjectBucketClaim is bound.",
   columns: [
+    column("StorageClass", "string", ".spec.storageClassName"),
+    column("ClaimNamespace", "string", ".spec.claimRef.namespace"),
+    column("ClaimName", "string", ".spec.claimRef.name"),
     column("Bucket", "string", ".spec.endpoint.bucketName"),
-    column("Reclaim", "string", ".spec.reclaimPolicy"),
+    column("ReclaimPolicy", "string", ".spec.reclaimPolicy"),
     ...phaseAndAge,
     column("Message", "string", ".status.message", "wide"),
   ],

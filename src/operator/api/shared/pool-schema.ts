@@ -51,6 +51,19 @@ const erasureCoded = z
       .meta({ minimum: 0 })
       .describe("Number of additional chunks: as many chunks may be lost without data loss."),
     algorithm: oneOf(["isa", "jerasure"], "Erasure code plugin. Defaults to Ceph's default."),
+    technique: oneOf(
+      [
+        "reed_sol_van",
+        "cauchy",
+        "reed_sol_r6_op",
+        "cauchy_orig",
+        "cauchy_good",
+        "liberation",
+        "blaum_roth",
+        "liber8tion",
+      ],
+      "Technique of the plugin. isa has reed_sol_van and cauchy; jerasure has all except cauchy. Defaults to Ceph's default.",
+    ),
     stripeUnit: oneOf(
       ["4Ki", "16Ki", "64Ki", "256Ki", "1Mi"],
       "Size of the stripe unit: the consecutive data of an object in one chunk.",

@@ -28,7 +28,7 @@ const poolPlacement = z.object({
         dataPoolName: poolName("Pool for its objects."),
       }),
     )
-    .max(10)
+    .max(32)
     .describe("Storage classes in addition to STANDARD.")
     .optional(),
 });

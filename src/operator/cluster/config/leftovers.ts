@@ -45,7 +45,7 @@ export function toEmpty(
  * Options that nothing requests any more and that the operator removes: those of
  * `network.connections`, those in `resetTo`, values for single daemons that would override a field,
  * and the mgrs' export of performance counters once the cluster has exporters. With both,
- * Prometheus would get each counter twice.
+ * Prometheus would get each counter twice. Also those of `metricsTlsOfRook`.
  */
 export function leftOver(
   wanted: readonly WantedOption[],
@@ -64,7 +64,25 @@ export function leftOver(
       (hasExporters && isSame(option, countersOfMgrs))
     );
   };
-  return notIn(wanted, current).filter(isNeedless);
+  const unwanted = notIn(wanted, current);
+  return [...unwanted.filter(isNeedless), ...metricsTlsOfRook(unwanted)];
+}
+
+/** Rook mounts the certificate of `monitoring.metricsTLS` here, and the operator does not. */
+const metricsTlsFolder = "/etc/ceph/metrics-tls/";
+
+/**
+ * The options with which Rook serves the mgrs' metrics over HTTPS. Only the paths show that Rook
+ * has set them, so these go last, in a later pass.
+ */
+function metricsTlsOfRook(options: readonly ConfigSetting[]): ConfigSetting[] {
+  const named = (...names: string[]) =>
+    options.filter(({ name }) => names.some((each) => name === `mgr/prometheus/${each}`));
+  const paths = named("crt_file", "key_file").filter(({ value }) =>
+    value.startsWith(metricsTlsFolder),
+  );
+  const switches = named("ssl", "ssl_server_port");
+  return paths.length > 0 && switches.length > 0 ? switches : paths;
 }
 
 /**

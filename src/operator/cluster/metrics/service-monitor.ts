@@ -1,5 +1,5 @@
 import { defineKind, type KubeObject } from "../../../library/kube/index.ts";
-import { usualScrapeSeconds } from "../../api/ceph-cluster/defaults.ts";
+import { type Relabeling, usualScrapeSeconds } from "../../api/ceph-cluster/defaults.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
 import { userMetadata } from "../pods/component-settings.ts";
@@ -13,16 +13,15 @@ export interface ServiceMonitor extends KubeObject {
   readonly spec: {
     readonly namespaceSelector: { readonly matchNames: readonly string[] };
     readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
+    readonly scrapeClass?: string;
     readonly endpoints: readonly {
       readonly port: string;
       readonly path: string;
       readonly interval: string;
       readonly scrapeTimeout?: string;
       readonly honorLabels: boolean;
-      readonly relabelings: readonly {
-        readonly targetLabel: string;
-        readonly replacement: string;
-      }[];
+      readonly relabelings: readonly Relabeling[];
+      readonly metricRelabelings?: readonly Relabeling[];
     }[];
   };
 }
@@ -48,7 +47,8 @@ export function serviceMonitor(
   { app, portName, monitorLabels }: MetricsSource,
 ): ServiceMonitor {
   const { namespace, spec } = context;
-  const { interval, scrapeTimeoutSeconds } = spec.monitoring;
+  const { interval, scrapeTimeoutSeconds, scrapeClass, relabelings, metricRelabelings } =
+    spec.monitoring;
   const manager = monitorLabels[managedBy];
   const { annotations } = userMetadata(context, "monitoring");
   return {
@@ -61,6 +61,7 @@ export function serviceMonitor(
     spec: {
       namespaceSelector: { matchNames: [namespace] },
       selector: { matchLabels: { app, rook_cluster: namespace } },
+      ...(scrapeClass !== undefined && { scrapeClass }),
       endpoints: [
         {
           port: portName,
@@ -74,7 +75,9 @@ export function serviceMonitor(
           relabelings: [
             { targetLabel: "cluster", replacement: namespace },
             ...(manager === undefined ? [] : [{ targetLabel: "managedBy", replacement: manager }]),
+            ...relabelings,
           ],
+          ...(metricRelabelings.length > 0 && { metricRelabelings }),
         },
       ],
     },

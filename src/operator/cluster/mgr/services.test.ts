@@ -46,6 +46,23 @@ describe("the ServiceMonitor of the mgrs", () => {
     expect(await world.kube.get(ServiceMonitor, mgr)).toBeUndefined();
   });
 
+  test("has the scrape class and the rules of the spec, after the operator's own", async () => {
+    const east = { targetLabel: "cluster", replacement: "east" };
+    const drop = { action: "drop" as const, sourceLabels: ["__name__"], regex: "ceph_pg_.*" };
+    const world = await clusterWith({
+      enabled: true,
+      scrapeClass: "storage",
+      relabelings: [east],
+      metricRelabelings: [drop],
+    });
+    const own = { targetLabel: "cluster", replacement: "rook-ceph" };
+
+    expect((await world.kube.get(ServiceMonitor, mgr))?.spec).toMatchObject({
+      scrapeClass: "storage",
+      endpoints: [{ relabelings: [own, east], metricRelabelings: [drop] }],
+    });
+  });
+
   test("is a remark if the Prometheus Operator is not installed, and follows its installation", async () => {
     const world = await clusterWith({ enabled: true }, false);
     expect(await world.condition("Ready")).toMatchObject({

@@ -43,3 +43,18 @@ export function bucketOf(crushLocation: string, type: string): string {
     ""
   );
 }
+
+/**
+ * What OSDs must share to be updated together: their bucket of `poolType`, and that of `askedType`
+ * if the user names one. An OSD without a bucket of `askedType` shares nothing.
+ */
+export function batchOf(
+  osd: { readonly id: number; readonly crushLocation: string },
+  poolType: string,
+  askedType: string | undefined,
+): string {
+  const ofPools = bucketOf(osd.crushLocation, poolType);
+  if (askedType === undefined) return ofPools;
+  const asked = osd.crushLocation.split(/\s+/).find((place) => place.startsWith(`${askedType}=`));
+  return `${ofPools} ${asked ?? `osd=${osd.id}`}`;
+}

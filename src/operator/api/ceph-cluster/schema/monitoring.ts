@@ -1,6 +1,43 @@
 import { z } from "zod";
 import { objectReference } from "../../shared/common.ts";
-import { acts, flag, keepsUnknown, obsolete, port, text, whole } from "../../shared/fields.ts";
+import {
+  acts,
+  flag,
+  keepsUnknown,
+  obsolete,
+  oneOf,
+  port,
+  text,
+  texts,
+  whole,
+} from "../../shared/fields.ts";
+
+// The Prometheus Operator takes each action in both spellings.
+// biome-ignore format: in pairs
+const actions = [
+  "replace", "Replace", "keep", "Keep", "drop", "Drop", "hashmod", "HashMod",
+  "labelmap", "LabelMap", "labeldrop", "LabelDrop", "labelkeep", "LabelKeep",
+  "lowercase", "Lowercase", "uppercase", "Uppercase",
+  "keepequal", "KeepEqual", "dropequal", "DropEqual",
+] as const;
+
+const relabelings = (description: string) =>
+  z
+    .array(
+      z.object({
+        action: oneOf(actions, "What the rule does. Defaults to replace."),
+        modulus: whole("Divisor for the action hashmod.", { minimum: 0, format: "int64" }),
+        regex: text("Regular expression that the joined values of `sourceLabels` must match."),
+        replacement: text("Value that the action replace writes."),
+        separator: text("Text between the values of `sourceLabels`."),
+        sourceLabels: texts("Labels whose values the rule reads."),
+        targetLabel: text("Label that the rule writes."),
+      }),
+    )
+    .max(100)
+    .describe(description)
+    .optional()
+    .meta(acts("reset"));
 
 /** Metrics for Prometheus. */
 export const monitoringFields = {
@@ -59,15 +96,26 @@ export const monitoringFields = {
         "Metrics port of the mgrs in `externalMgrEndpoints`. Defaults to 9283.",
       ).meta(acts("reset")),
       interval: text("Interval between metric collections, such as 10s.").meta(acts("reported")),
+      metricRelabelings: relabelings(
+        "Relabeling rules of Prometheus for the samples of the mgrs and exporters, for example to drop metrics.",
+      ),
       metricsDisabled: flag("Disable the metrics of mgrs and exporters.").meta(acts("reset")),
       metricsTLS: z
         .object({ secretName: text("Secret with the certificate and its private key.") })
         .meta(keepsUnknown)
-        .describe("HTTPS for the metrics of the mgrs. No effect: the operator sets up only HTTP.")
+        .describe(
+          "HTTPS for the metrics of the mgrs. No effect: the operator sets up only HTTP, and removes the options for HTTPS that Rook has set in Ceph.",
+        )
         .nullable()
         .optional()
         .meta({ reportedAsOne: true }),
       port: port("Metrics port of the mgrs. Defaults to 9283.").meta(acts("reset")),
+      relabelings: relabelings(
+        "Relabeling rules of Prometheus for the targets of the mgrs and exporters. They follow the operator's own rules. The alerts tell clusters apart by the label `cluster`, so keep that label unique.",
+      ),
+      scrapeClass: text(
+        "Scrape class of the ServiceMonitors. A Prometheus that does not define this class ignores them.",
+      ).meta(acts("reset")),
       scrapeTimeoutSeconds: whole(
         "Seconds that Prometheus waits for the metrics of a mgr or an exporter. It must not exceed `interval`, or 10 if `interval` is not set.",
         { minimum: 1, format: "int64" },

@@ -158,6 +158,9 @@ export const storageFields = {
         minimum: 1,
         format: "int32",
       }).meta(acts("reset")),
+      osdUpdateFailureDomain: text(
+        "Type of CRUSH bucket, such as host, that OSDs must share to be updated at the same time. An OSD without such a bucket is updated alone. The OSDs always share the smallest failure domain of the pools, too.",
+      ).meta(acts("reset")),
       scheduleAlways: flag("Use the listed nodes even if they are unschedulable.").meta(
         acts("reset"),
       ),

@@ -190,6 +190,18 @@ describe("an update of OSDs", () => {
     expect(Math.max(...batches.map((batch) => batch.length))).toBe(2);
   });
 
+  test.each([
+    ["root", [1, 1, 2, 2]],
+    ["rack", [1, 1, 1, 1, 1, 1]],
+  ])("with osdUpdateFailureDomain %s, updates batches of %j", async (type, sizes) => {
+    const world = await readyCluster(["sdb", "sdc"]);
+    await edit(world, { ...moreMemory, storage: { osdUpdateFailureDomain: type } });
+
+    const batches = await batchesUntil(world, isReady);
+
+    expect(batches.map((batch) => batch.length)).toEqual(sizes);
+  });
+
   test("names the pool that blocks it, and continues after the pool is fixed", async () => {
     const world = await readyCluster(["sdb"]);
     addPool(world, "rbd", 2, 2);

@@ -35,7 +35,7 @@ import { osdType } from "../../pods/daemon-types.ts";
 import { observeTurns, recordChanges } from "../../pods/follow-turns.ts";
 import { ruleFieldOf } from "../../pods/rule-field.ts";
 import { askToStopOsds } from "../../storage/ask-to-stop-osds.ts";
-import { batchDomain, bucketOf } from "../../storage/batch-domain.ts";
+import { batchDomain, batchOf } from "../../storage/batch-domain.ts";
 import { newestEpochBefore } from "../../storage/newest-epoch-before.ts";
 import { osdOfDeployment, type PlacedOsd, withNextKey } from "../../storage/placed-osd.ts";
 import { risingPools } from "../../storage/rising-pools.ts";
@@ -323,7 +323,7 @@ async function askCeph(
         : [
             {
               id: osd.id,
-              domain: bucketOf(osd.crushLocation, domain),
+              domain: batchOf(osd, domain, world.context.spec.upgrade.osdDomain),
               isTrial: trials.has(daemon),
             },
           ];

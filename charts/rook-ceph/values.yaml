@@ -95,7 +95,7 @@ csi:
   serviceMonitor: { enabled: false, namespace: "", labels: {}, interval: 5s }
   # A move from Rook keeps a ceph-csi-operator and drivers that are newer than the default tags, unless this is true.
   allowDowngrade: false
-  # Images of the drivers.
+  # Images of the drivers. An empty value means the default here; with a newer or a separate ceph-csi-operator, an empty tag means its choice.
   cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.1 }
   registrar: { repository: registry.k8s.io/sig-storage/csi-node-driver-registrar, tag: v2.17.0 }
   provisioner: { repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.2.0 }

@@ -9,6 +9,19 @@ import type { KubeObject } from "../../src/library/kube/object.ts";
 import { renderValues } from "./support/helm.ts";
 import { top } from "./support/test-cluster.ts";
 
+test("an empty image means the chart's default, unless another ceph-csi-operator may know a newer one", async () => {
+  const imagesWith = async (csi: object) =>
+    (
+      (await renderValues("rook-ceph", { csi }))[
+        "ConfigMap rook-csi-operator-image-set-configmap"
+      ] as ConfigMap
+    ).data;
+  const cephcsi = { repository: "", tag: "" };
+
+  expect(await imagesWith({ cephcsi })).toEqual(await imagesWith({}));
+  expect(await imagesWith({ cephcsi, installCsiOperator: false })).not.toHaveProperty("plugin");
+});
+
 describe("a new image of the CSI drivers", () => {
   const imageSet = "ConfigMap rook-csi-operator-image-set-configmap";
   const manager = "Deployment ceph-csi-controller-manager";

@@ -58,18 +58,21 @@ ceph-csi-operator's choice.
 {{- $kept := list }}
 {{- range $name, $key := dict "cephcsi" "plugin" "registrar" "registrar" "provisioner" "provisioner" "snapshotter" "snapshotter" "attacher" "attacher" "resizer" "resizer" "csiAddons" "addons" }}
 {{- $given := index $.Values.csi $name }}
-{{- if and $given.repository $given.tag }}
-{{- $default := (index $.defaults.csi $name).tag }}
+{{- $default := index $.defaults.csi $name }}
+{{- $tag := $given.tag | default $default.tag | toString }}
 {{- $present := get ($live.data | default dict) $key }}
-{{- $wanted := printf "%s:%s" $given.repository $given.tag }}
-{{- $newer := include "operator.newerImage" (dict "wanted" $wanted "live" $present "default" $default) }}
-{{- $isChosen := and (not $present) $mayBeNewer (eq (toString $given.tag) $default) }}
+{{- $wanted := printf "%s:%s" ($given.repository | default $default.repository) $tag }}
+{{- $newer := include "operator.newerImage" (dict "wanted" $wanted "live" $present "default" $default.tag) }}
+{{- /* Rook 1.21 ignores a tag without a repository, so its image set stays empty, and an old tag would now start a downgrade. */}}
+{{- $isOlder := and (regexMatch "^v?[0-9]+[.][0-9]+[.][0-9]+$" $tag) (semverCompare (print "<" $default.tag) $tag) }}
+{{- $isChosen := and (not $present) (or $isOlder (and $mayBeNewer (eq $tag $default.tag))) }}
 {{- if and (or $newer $isChosen) (include "operator.isFromRook" (list $ $live $key)) }}
 {{- $kept = append $kept $key }}
 {{- $wanted = $newer }}
+{{- else if and $mayBeNewer (not $given.tag) }}
+{{- $wanted = "" }}
 {{- end }}
 {{- with $wanted }}{{ $_ := set $images $key . }}{{ end }}
-{{- end }}
 {{- end }}
 {{- dict "images" $images "kept" $kept | toJson }}
 {{- end }}

@@ -148,6 +148,22 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       });
     }));
 
+  test("starts no downgrade with a tag that Rook has ignored", () =>
+    withHelmBench(version, async (bench) => {
+      const { helm, chartOf } = bench;
+      const rook = await chartOf("rook-ceph", csiObjects("v1.1.0", { plugin: "" }));
+      await helm(["install", "rook-ceph", rook, "--create-namespace"]);
+      const pluginAfter = async (csi: object) => {
+        await helm(["upgrade", ...operatorRelease], { crds: { enabled: false }, csi });
+        return (await csiOf(bench)).tags[1];
+      };
+      const cephcsi = { tag: "v3.16.3" };
+
+      expect(await pluginAfter({ cephcsi })).toBe("none");
+      expect(await pluginAfter({ cephcsi })).toBe("none");
+      expect(await pluginAfter({ cephcsi, allowDowngrade: true })).toBe("v3.16.3");
+    }));
+
   test("is the only way to its ceph-csi-operator, unless Helm cannot look at the cluster", () =>
     withHelmBench(version, async ({ helm }) => {
       await expect(

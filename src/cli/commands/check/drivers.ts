@@ -49,12 +49,25 @@ export function checkDrivers(
         message: `the names and types of the values of the chart ${chart}`,
       }));
   const gaps = [...unread(operators, "rook-ceph"), ...unread(charts, "ceph-csi-drivers")];
-  if (operator !== "rook") return { findings: [], gaps };
+  const ofTags = operators.flatMap(ignoredTags);
+  if (operator !== "rook") return { findings: ofTags, gaps };
   const compared = compare(units, operators, charts);
   return {
-    findings: [...operators.flatMap(droppedValues), ...compared.findings],
+    findings: [...ofTags, ...operators.flatMap(droppedValues), ...compared.findings],
     gaps: [...gaps, ...compared.gaps],
   };
+}
+
+/** From 1.21 on, Rook's chart takes the tag of a driver's image only together with a repository. */
+function ignoredTags(release: Release): (FieldFinding & Place)[] {
+  if ((minorOf(release) ?? 0) < 21 || release.missing.length > 0) return [];
+  return Object.entries(valuesOf(release).at("csi").fields).flatMap(([name, image]) => {
+    const { text, place } = image.at("tag");
+    if (text === "" || image.at("repository").text !== "") return [];
+    const field = `csi.${name}.tag`;
+    const message = `the value ${field} has no effect in Rook's chart without csi.${name}.repository, but Jackdaw's chart can install ${text} for it; remove it, or add the repository`;
+    return [{ ...place, ...warning("NoEffect", "effect", field, message) }];
+  });
 }
 
 function releasesOf(repository: Repository, isWanted: (chart: Written) => boolean): Release[] {

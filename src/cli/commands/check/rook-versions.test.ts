@@ -87,3 +87,13 @@ test("the command says when it has guessed the chart from the values", async () 
   expect(await printed(values)).toMatch(/not checked: a.yaml.*assumed\s+rook-ceph-cluster/s);
   expect(await printed(ofVersion("1.21.5", values))).not.toContain("assumed");
 });
+
+test.each<[string, string, string[]]>([
+  ["1.21.5", "tag: v3.16.3", ["NoEffect"]],
+  ["1.21.5", "tag: v3.16.3, repository: example.com/cephcsi", []],
+  ["1.20.6", "tag: v3.16.3", []],
+])("Rook's operator chart %s with the image {%s} gets %j", async (version, image, expected) => {
+  const chart = `chart: { spec: { chart: rook-ceph, version: ${version} } }`;
+
+  expect(await codes(release(chart, `csi: { cephcsi: { ${image} } }`), "jackdaw")).toEqual(expected);
+});

@@ -12779,6 +12779,9 @@ spec:
       subresources:
         status: {}
       additionalPrinterColumns:
+        - name: StorageClass
+          type: string
+          jsonPath: .spec.storageClassName
         - name: Bucket
           type: string
           jsonPath: .spec.bucketName
@@ -12912,10 +12915,19 @@ spec:
       subresources:
         status: {}
       additionalPrinterColumns:
+        - name: StorageClass
+          type: string
+          jsonPath: .spec.storageClassName
+        - name: ClaimNamespace
+          type: string
+          jsonPath: .spec.claimRef.namespace
+        - name: ClaimName
+          type: string
+          jsonPath: .spec.claimRef.name
         - name: Bucket
           type: string
           jsonPath: .spec.endpoint.bucketName
-        - name: Reclaim
+        - name: ReclaimPolicy
           type: string
           jsonPath: .spec.reclaimPolicy
         - name: Phase

@@ -21,9 +21,9 @@ test("a cluster with a pool, a file system and a store goes from Ceph 19 to 21, 
   await world.kube.create(CephObjectStore, objectOf(CephObjectStore, "my-store", storeSpec(1)));
 
   /** Updates to the version, checks that all follows, and returns the store's message. */
-  const runOn = async (version: string, allowUnsupported = false) => {
+  const runOn = async (version: string) => {
     await world.kube.mergePatch(CephCluster, key, {
-      spec: { cephVersion: { image: imageOf(version), allowUnsupported } },
+      spec: { cephVersion: { image: imageOf(version) } },
     });
     await world.settle();
     const images = (await world.kube.list(Deployment)).map(
@@ -43,17 +43,12 @@ test("a cluster with a pool, a file system and a store goes from Ceph 19 to 21, 
   };
 
   expect(await runOn("19.2.6")).toMatch(
-    /RGWs of Ceph 19.2.6 refuse uploads .* restic .*; update to 19.2.7 or later/,
+    /RGWs of Ceph 19.2.6 refuse uploads .* restic .*; update to 19.2.9 or later/,
   );
   expect(await runOn("20.2.4")).toContain("RGWs of Ceph 20.2.4 refuse uploads");
   expect(await runOn("20.2.5")).not.toContain("uploads");
 
-  await world.kube.mergePatch(CephCluster, key, {
-    spec: { cephVersion: { image: imageOf("21.2.0") } },
-  });
-  await world.settle();
-  expect(await world.condition("Ready")).toMatchObject({ reason: "UnsupportedVersion" });
-  expect(await runOn("21.2.0", true)).not.toContain("uploads");
+  expect(await runOn("21.2.0")).not.toContain("uploads");
   expect(world.ceph.state()?.requireOsdRelease).toBe("umbrella");
 });
 

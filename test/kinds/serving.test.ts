@@ -102,7 +102,7 @@ describe("a cluster with a pool and a store", () => {
     expect(await readyOf(world, CephObjectStore)).toMatchObject({
       status: "True",
       message: expect.stringMatching(
-        /^Everything matches the spec; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.5 or later$/,
+        /^Everything matches the spec; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.6 or later$/,
       ),
     });
     expect(await readyOf(world, CephCluster)).toMatchObject({

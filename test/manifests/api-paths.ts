@@ -28,7 +28,7 @@ const ofKubernetes =
 
 function* fieldsBelow(schema: Schema, path: string): Generator<string> {
   const parts = Object.entries(schema.properties ?? {}).map(
-    ([name, each]) => [`${path}.${name}`, each] as const,
+    ([name, each]): [string, Schema] => [`${path}.${name}`, each],
   );
   if (schema.items) parts.push([`${path}[]`, schema.items]);
   if (typeof schema.additionalProperties === "object")

@@ -6,13 +6,7 @@ export const ends: Readonly<Record<string, readonly string[]>> = {
   "007": [],
   "009": [],
   "011": [],
-  // Ceph 21 without allowUnsupported
-  "013": [
-    "CephCluster UnsupportedVersion",
-    "CephBlockPool CephUnreachable",
-    "CephFilesystemSubVolumeGroup CephUnreachable",
-    "CephFilesystem CephUnreachable",
-  ],
+  "013": [],
   "015": [],
   "017": [],
   // OSDs on volume claims alone

@@ -2,6 +2,19 @@ import { ServiceMonitor } from "../../src/operator/cluster/metrics/service-monit
 import { defineCrd } from "./define-crd.ts";
 
 const text = { type: "string" } as const;
+const relabelings = {
+  type: "array",
+  items: {
+    type: "object",
+    properties: {
+      action: text,
+      regex: text,
+      replacement: text,
+      sourceLabels: { type: "array", items: text },
+      targetLabel: text,
+    },
+  },
+} as const;
 
 /** The Prometheus Operator's ServiceMonitor, only with the fields that the operator uses. */
 export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
@@ -16,6 +29,7 @@ export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
       type: "object",
       properties: { matchLabels: { type: "object", additionalProperties: text } },
     },
+    scrapeClass: text,
     endpoints: {
       type: "array",
       items: {
@@ -30,10 +44,8 @@ export const serviceMonitorDefinition = defineCrd(ServiceMonitor, {
           },
           scrapeTimeout: { type: "string" },
           honorLabels: { type: "boolean" },
-          relabelings: {
-            type: "array",
-            items: { type: "object", properties: { targetLabel: text, replacement: text } },
-          },
+          relabelings,
+          metricRelabelings: relabelings,
         },
       },
     },

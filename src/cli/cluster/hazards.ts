@@ -37,6 +37,7 @@ import {
 } from "../../operator/hazards/find-hazards.ts";
 import type { HazardFacts, Operator } from "../../operator/hazards/hazard.ts";
 import { judgedSettings } from "../../operator/hazards/left-settings.ts";
+import { nodesUnfitForReadAffinity } from "../../operator/hazards/mount-rules.ts";
 import { versionOfTag } from "../../operator/hazards/version-rules.ts";
 import { operatorKinds } from "../../operator/kinds/index.ts";
 import {
@@ -95,6 +96,7 @@ function hazardsWithHidden(scene: HazardScene): ObjectHazard[] {
     operatorPods,
     cephVersion: versionOf(cluster),
     architectures: architecturesOf(nodes),
+    unfitForReadAffinity: nodesUnfitForReadAffinity(nodes),
     withoutAes256k: nodesWithOldKernels(nodes),
     csiKeys: cluster.status?.cephx?.csi,
   };

@@ -94,6 +94,10 @@ const samples: Readonly<Record<HazardCode, Sample>> = {
       objectOf(CephObjectStore, "store", { ...storeSpec(1), protocols: { swift: {} } }),
     ],
   },
+  ReadAffinityLosesWrites: {
+    start: { spec: { ...image("21.2.2"), csi: { readAffinity: { enabled: true } } } },
+  },
+  MountModeRefused: { change: { csi: { cephfs: { kernelMountOptions: "ms_mode=prefer-crc" } } } },
   ErasureCodingFaulty: {
     start: { spec: image("19.2.8"), devices: { node1: ["sdb", "sdc", "sdd"] } },
     ...pool({ erasureCoded: { dataChunks: 2, codingChunks: 1 } }),
@@ -305,7 +309,9 @@ describe("the operator and the commands agree", () => {
     expect(said.status).toEqual([expect.objectContaining({ summary: withMessage })]);
     // the status does not also quote the operator
     expect(said.quoted.map(({ summary }) => summary)).not.toContainEqual(withMessage);
-    expect(said.files.map((each) => each.message)).toEqual(needs === "cluster" ? [] : [message]);
+    // files do not show the nodes
+    const inFiles = needs === "cluster" ? [] : [message.replace(", as on node1", "")];
+    expect(said.files.map((each) => each.message)).toEqual(inFiles);
     // both are Jackdaw
     expect(said.plan).toEqual(under === "rook" ? [] : [withMessage]);
     expect(said.operator.includes(message)).toBe(under !== "rook");

@@ -61,7 +61,8 @@ describe("versions of Ceph", () => {
     ["18.2.4", "ok"],
     ["20.2.4", "ok"],
     ["20.3.0", "ok"],
-    ["21.0.0", "tooNew"],
+    ["21.2.2", "ok"],
+    ["22.0.0", "tooNew"],
   ])("%s is %s", (text, support) => {
     expect(cephVersionSupport(version(text))).toBe(support);
   });

@@ -7,11 +7,13 @@ import { crushDump } from "../ceph/commands/crush.ts";
 import { type OsdMap, osdMetadata, osdUse } from "../ceph/commands/osd.ts";
 import { withTimeout } from "../ceph/limits.ts";
 import { orUndefined } from "../ceph/or-undefined.ts";
+import { mountOptionsOfDriver } from "../csi/configure/mount-options.ts";
 import { classesOf } from "../csi/observe/drivers.ts";
 import { daemonPlaces } from "../hazards/daemon-places.ts";
 import { acceptedBy, findHazards, type Hazard } from "../hazards/find-hazards.ts";
 import type { HazardFacts } from "../hazards/hazard.ts";
 import { keyRules } from "../hazards/key-rules.ts";
+import { nodesUnfitForReadAffinity } from "../hazards/mount-rules.ts";
 import { hasNodesToSpare, needsPoolSpecs } from "../hazards/node-rules.ts";
 import { spaceRules } from "../hazards/space-rules.ts";
 import {
@@ -33,15 +35,22 @@ import type { World } from "./for-steps/world.ts";
  * nothing.
  */
 export async function checkHazards(
-  { cluster, nodes, operatorNamespace }: World,
-  { kube, live }: Act,
+  { cluster, context, nodes, operatorNamespace }: World,
+  act: Act,
   cephVersion?: CephVersion,
 ): Promise<StepResult<never>> {
+  const { kube, live } = act;
+  // with msgr2, the ClientProfile replaces a mode of the driver that does not fit
+  const ofDriver = context.spec.network.requiresMsgr2
+    ? {}
+    : await mountOptionsOfDriver(act, operatorNamespace);
   const facts: HazardFacts = {
     operator: "jackdaw",
     cluster,
     cephVersion,
     architectures: architecturesOf(nodes),
+    unfitForReadAffinity: nodesUnfitForReadAffinity(nodes),
+    driverMountMode: ofDriver["ms_mode"],
     operatorPods: await operatorPodsFor(live, cluster, operatorNamespace),
   };
   const allClasses = await unlessKubeError(kube.list(StorageClass), "forbidden");

@@ -47,7 +47,7 @@ const prefix = "csi.storage.k8s.io/";
 const remedy = "Kubernetes cannot change parameters, so delete the class and create it again";
 
 /** `rbd` or `cephfs`; undefined for another provisioner. */
-const driverOf = ({ provisioner }: StorageClass) =>
+export const driverOf = ({ provisioner }: StorageClass): string | undefined =>
   /(?:^|\.)(rbd|cephfs)\.csi\.ceph\.com$/.exec(provisioner)?.[1];
 
 function lackingParameters(object: KubeObject): HazardFinding[] {

@@ -7,6 +7,7 @@ import { deviceRules } from "./device-rules.ts";
 import type { HazardFacts, HazardFinding, HazardRule } from "./hazard.ts";
 import { keyRules } from "./key-rules.ts";
 import { minSizeRules } from "./min-size-rules.ts";
+import { mountRules } from "./mount-rules.ts";
 import { nfsRules } from "./nfs-rules.ts";
 import { nodeRules } from "./node-rules.ts";
 import { overrideRules } from "./override-rules.ts";
@@ -26,6 +27,7 @@ export const hazardRules = {
   ...permissionRules,
   ...clusterRules,
   ...keyRules,
+  ...mountRules,
   ...stretchRules,
   ...deviceRules,
   ...resourceRules,

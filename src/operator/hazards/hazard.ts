@@ -27,6 +27,10 @@ export interface HazardFacts {
   readonly csiKeys?:
     | { readonly keyType?: string | undefined; readonly keyGeneration?: number | undefined }
     | undefined;
+  /** The result of `nodesUnfitForReadAffinity`. Without it, any node may be among them. */
+  readonly unfitForReadAffinity?: readonly string[] | undefined;
+  /** `ms_mode` in the mount options of the CephFS Driver. */
+  readonly driverMountMode?: string | undefined;
   readonly crush?: CrushMap | undefined;
   readonly osdMap?: OsdMap | undefined;
   readonly use?: readonly OsdUse[] | undefined;

@@ -9,6 +9,7 @@ import {
 import { type CephCluster, isExternal } from "../api/ceph-cluster/ceph-cluster.ts";
 import type { SpecProblem } from "../api/shared/spec-problem.ts";
 import { isCephError } from "../ceph/ceph-error.ts";
+import { parseCephVersion } from "../ceph/ceph-version.ts";
 import type { PoolDetail } from "../ceph/commands/pool.ts";
 import { ownerReference } from "../daemons/pod/metadata.ts";
 import { findHazards } from "../hazards/find-hazards.ts";
@@ -302,9 +303,11 @@ function hazardFactsOf(
   { cluster }: ChildWorld,
   results: readonly StepResult<unknown, string>[],
 ): HazardFacts {
+  const detected = isExternal(cluster) ? undefined : cluster.status?.version?.version;
   return results.reduce<HazardFacts>((facts, { hazardFacts }) => ({ ...facts, ...hazardFacts }), {
     operator: "jackdaw",
     cluster,
+    cephVersion: parseCephVersion(detected ?? ""),
   });
 }
 

@@ -96,7 +96,7 @@ export const clusterCases: readonly WhyNotCase[] = [
       cause: "an update that is known to fail",
       reason: "UpgradeRefused",
       message:
-        "cephVersion.image <image> contains Ceph <version>, which lacks the cephx key type aes256k (<source>), but daemons run 19.2.6; use 20.2.5 or later",
+        "cephVersion.image <image> contains Ceph <version>, which lacks the cephx key type aes256k (<source>), but daemons run 19.2.6; use 20.2.6 or later",
     },
     "quay.io/ceph/ceph:v19.2.6",
     "quay.io/ceph/ceph:v20.2.3",

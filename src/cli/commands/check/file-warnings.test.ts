@@ -85,6 +85,9 @@ describe.each(operators)("values that the chart never gets, for %s,", (operator)
 });
 
 describe.each(operators)("hazards in files, for %s:", (operator) => {
+  // only the default store of Rook's chart is erasure coded
+  const ofCodedStore = operator === "rook" ? ["ErasureCodingFaulty"] : [];
+
   const pool = (namespace?: string) =>
     object("CephBlockPool", "replicated: { size: 3 }", namespace);
   const storageClass = (parameters: string, secretsIn = "rook-ceph") => `---
@@ -217,12 +220,12 @@ ${indented(parameters, 2)}
     [
       "a store on Ceph 19.2.1",
       release("cephImage: { tag: v19.2.1 }"),
-      ["CopyLosesObject", "ErasureCodingFaulty", "CephVersionFaulty", "CephVersionFaulty"],
+      ["CopyLosesObject", ...ofCodedStore, "CephVersionFaulty", "CephVersionFaulty"],
     ],
     [
       "a store on Ceph 19.2.2",
       release("cephImage: { tag: v19.2.2 }"),
-      ["ErasureCodingFaulty", "CephVersionFaulty", "CephVersionFaulty"],
+      [...ofCodedStore, "CephVersionFaulty", "CephVersionFaulty"],
     ],
     ["a store on Ceph 20.2.4", release("cephImage: { tag: v20.2.4 }"), ["UploadsRefused"]],
     [
@@ -290,7 +293,7 @@ describe("under Rook", () => {
     [
       "cephImage with the chart 1.18",
       release("cephImage: { tag: v20.2.5 }", chart, "v1.18.2"),
-      ["CephVersionFaulty", "CephVersionFaulty", "NoEffect"],
+      ["CephVersionFaulty", "CephVersionFaulty", "ErasureCodingFaulty", "NoEffect"],
     ],
     ["cephVersion with the chart 1.18.3", release(inSpec, chart, "v1.18.3"), ["KeyRenderedTwice"]],
     [
@@ -403,7 +406,9 @@ describe("the drivers of Rook 1.20", () => {
 describe("a comment", () => {
   const accepting = (word: string, tag: string) =>
     printed(
-      release(`cephImage:\n  tag: ${tag} # jackdaw: accept ${word} until May\ncephObjectStores: []`),
+      release(
+        `cephImage:\n  tag: ${tag} # jackdaw: accept ${word} until May\ncephObjectStores: []`,
+      ),
     );
 
   test("with a cause accepts no other one, and is then named as stale", async () => {

@@ -95,5 +95,7 @@ test.each<[string, string, string[]]>([
 ])("Rook's operator chart %s with the image {%s} gets %j", async (version, image, expected) => {
   const chart = `chart: { spec: { chart: rook-ceph, version: ${version} } }`;
 
-  expect(await codes(release(chart, `csi: { cephcsi: { ${image} } }`), "jackdaw")).toEqual(expected);
+  expect(await codes(release(chart, `csi: { cephcsi: { ${image} } }`), "jackdaw")).toEqual(
+    expected,
+  );
 });

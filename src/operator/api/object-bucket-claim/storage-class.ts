@@ -1,10 +1,11 @@
 import { defineKind, type KubeObject } from "../../../library/kube/index.ts";
 
-/** The fields of Kubernetes' StorageClass that claims use. */
+/** The fields of Kubernetes' StorageClass that the operator reads. */
 export interface StorageClass extends KubeObject {
   provisioner: string;
   reclaimPolicy?: string;
   volumeBindingMode?: string;
+  mountOptions?: string[];
   parameters?: Record<string, string>;
 }
 

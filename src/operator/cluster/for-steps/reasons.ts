@@ -49,7 +49,7 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "the operator does not support the Ceph version in the image. It always refuses versions older than 18.2. Unless `allowUnsupported` is set, it also refuses versions newer than 20.2, versions that are known to damage data, and 18.2.0 to 18.2.3. The official images of 18.2.0 to 18.2.3 do not have Python 3.9",
+      "the operator does not support the Ceph version in the image. It always refuses versions older than 18.2. Unless `allowUnsupported` is set, it also refuses versions newer than 21.2, versions that are known to damage data, and 18.2.0 to 18.2.3. The official images of 18.2.0 to 18.2.3 do not have Python 3.9",
     helps: "choose another image",
   },
   DowngradeRefused: {
@@ -62,7 +62,7 @@ export const clusterReasons = {
   },
   UpgradeRefused: {
     meaning:
-      "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail. (5) The new major version comes only from the Helm chart's default image. (6) The image is the chart's default, the cluster has no Deployments, and no mon store shows its version",
+      "the update cannot start. One of these is the cause: (1) Ceph's health is `HEALTH_ERR`. (2) The update would skip more than one major version. (3) Ceph's setting `require_osd_release` still allows OSDs of a version that is too old, or Ceph does not report this setting. (4) This update is known to fail, or to lose data. (5) The new major version comes only from the Helm chart's default image. (6) The image is the chart's default, the cluster has no Deployments, and no mon store shows its version",
     helps:
       "fix the problem that the message describes. If the update would skip too many versions, update in two steps. If the version comes from the chart's default image, set the chart's value `cephImage.tag`",
   },

@@ -7,6 +7,7 @@ import { majorOf } from "../../ceph/releases.ts";
 import type { CephImage, DaemonImage } from "../../daemons/image/daemon-images.ts";
 import { isUpdate, type VersionPlan } from "../../daemons/image/plan-versions.ts";
 import type { Trouble } from "../../daemons/trouble/trouble.ts";
+import type { Hazard } from "../../hazards/find-hazards.ts";
 import { monType, osdType, updatedTypes } from "../pods/daemon-types.ts";
 
 /** Why the operator does not update the daemons to the wanted version. */
@@ -36,6 +37,8 @@ export type VersionRefusal =
   | { readonly type: "faultyVersion"; readonly fault: KnownFault }
   /** The update from `running` to it is known to fail. */
   | { readonly type: "faultyUpdate"; readonly fault: KnownFault; readonly running: CephVersion }
+  /** With it, the cluster would lose data, and the user has not accepted this hazard. */
+  | { readonly type: "hazard"; readonly hazard: Hazard }
   /** Ceph is in HEALTH_ERR with these errors. */
   | { readonly type: "unhealthy"; readonly errors: readonly string[] };
 
@@ -81,6 +84,8 @@ export interface VersionQuestion {
   readonly exists: boolean;
   /** Whether the wanted image is the default of the Helm chart. */
   readonly isDefault: boolean;
+  /** A hazard that the wanted release would bring, and that loses data. */
+  readonly hazard?: Hazard | undefined;
   readonly allowUnsupported: boolean;
   readonly skipUpgradeChecks: boolean;
 }
@@ -118,6 +123,8 @@ export function refusalOf(question: VersionQuestion): VersionRefusal | undefined
     if (!allowUnsupported) return { type: "olderVersion", newest };
   }
   if (question.isDefault && isNewRelease(wanted, daemons)) return { type: "unaskedRelease" };
+  if (question.hazard !== undefined && isNewRelease(wanted, daemons))
+    return { type: "hazard", hazard: question.hazard };
   const faulty = faultRefusal(question, running);
   if (faulty !== undefined) return faulty;
   if (wanted.version.major - oldest.major > stride)

@@ -156,6 +156,11 @@ export function explainVersionRefusal(
         reason: "UpgradeRefused",
         message: `${image}, ${sayFault(refusal.fault)}, but daemons run ${sayVersion(refusal.running)}; use ${versionWithout(refusal.fault)} or later`,
       };
+    case "hazard":
+      return {
+        reason: "UpgradeRefused",
+        message: `${image}, and ${refusal.hazard.message}; or accept the hazard ${refusal.hazard.code} if your kernels have the fix`,
+      };
     case "unhealthy":
       return {
         reason: "UpgradeRefused",

@@ -36,7 +36,7 @@ const regression =
   "whose BlueStore has a critical regression (https://github.com/ceph/ceph/pull/61653)";
 
 const holesOf = (version: string) =>
-  `the cluster runs Ceph ${version}, which lacks urgent security fixes, such as that for a bypass of cephx (https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/); Ceph 18 gets no fix, so upgrade to 19.2.7 or 20.2.5`;
+  `the cluster runs Ceph ${version}, which lacks urgent security fixes, such as that for a bypass of cephx (https://ceph.io/en/news/blog/2026/v20-2-4-v19-2-6-combo-released/); Ceph 18 gets no fix, so upgrade to 19.2.9 or 20.2.6`;
 
 describe("an official image with Python 3.6", () => {
   const refusal = `cephVersion.image ${imageOf("18.2.2")} contains Ceph 18.2.2, whose official image has Python 3.6, and the operator's programs need 3.9; use 18.2.7 or later, or set cephVersion.allowUnsupported if this image has Python 3.9`;

@@ -18,6 +18,8 @@ import { requestedImageOf } from "../../daemons/image/requested-image.ts";
 import { rotationOf } from "../../daemons/keys/key-rotation.ts";
 import { appOf, cephVersionLabel } from "../../daemons/labels.ts";
 import { jobAnswer } from "../../daemons/pod/job-container.ts";
+import { findHazards } from "../../hazards/find-hazards.ts";
+import { nodesUnfitForReadAffinity } from "../../hazards/mount-rules.ts";
 import { sayWithoutMds } from "../../reconciler/health/explain.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -169,6 +171,7 @@ async function refusalFor(
       daemons.length > 0 ||
       (await act.kube.get(Secret, { namespace, name: names.identity })) !== undefined,
     isDefault: hasDefaultImage(world.cluster),
+    hazard: writeLossOf(world, found),
     allowUnsupported: spec.allowUnsupported,
     skipUpgradeChecks: spec.upgrade.skipChecks,
   });
@@ -186,6 +189,19 @@ async function refusalFor(
     [message, ...sayWithoutMds(map ? withoutMds(map) : [])].join("; "),
     recheck.repair,
   );
+}
+
+/** The hazard by which CephFS would lose writes with this image; undefined without an MDS. */
+function writeLossOf({ cluster, deployments, nodes }: World, { version }: FoundVersion) {
+  if (!deployments.some((each) => appOf(each) === "rook-ceph-mds")) return undefined;
+  const unfitForReadAffinity = nodesUnfitForReadAffinity(nodes);
+  const facts = {
+    operator: "jackdaw",
+    cluster,
+    cephVersion: version,
+    unfitForReadAffinity,
+  } as const;
+  return findHazards(cluster, facts).find(({ code }) => code === "ReadAffinityLosesWrites");
 }
 
 /**

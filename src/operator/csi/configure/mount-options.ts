@@ -65,16 +65,28 @@ export function mountOptionsOf(
 
 /**
  * The kernel mount options of the CephFS Driver, for `mountOptionsOf`. Reads nothing, and returns
- * none, if they make no difference for this spec. Of several Drivers, the one with Rook's name
- * counts, else the first.
+ * none, if they make no difference for this spec.
  */
 export async function driverMountOptions(
-  { kube, hasCsi }: Pick<CsiClients, "hasCsi"> & { readonly kube: KubeReader },
+  clients: DriverClients,
   { network, csi }: NormalizedClusterSpec,
   namespace: string,
 ): Promise<MountOptions> {
-  if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "" || !(await hasCsi()))
-    return {};
+  if (!network.requiresMsgr2 || csi.cephfs.kernelMountOptions !== "") return {};
+  return mountOptionsOfDriver(clients, namespace);
+}
+
+type DriverClients = Pick<CsiClients, "hasCsi"> & { readonly kube: KubeReader };
+
+/**
+ * The kernel mount options that the CephFS Driver has or inherits. Of several Drivers, the one with
+ * Rook's name counts, else the first.
+ */
+export async function mountOptionsOfDriver(
+  { kube, hasCsi }: DriverClients,
+  namespace: string,
+): Promise<MountOptions> {
+  if (!(await hasCsi())) return {};
   const drivers = ((await driversIn(kube, namespace)) ?? []).filter(({ metadata }) =>
     /(^|\.)cephfs\.csi\.ceph\.com$/.test(metadata.name),
   );

@@ -181,7 +181,7 @@ describe("a user that existed before its object", () => {
       await patch(CephObjectStore, "my-store", { gateway: { dashboardEnabled: false } }),
     ).toMatch(
       new RegExp(
-        `^${ready}; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.5 or later$`,
+        `^${ready}; the RGWs of Ceph 20.2.4 refuse uploads [^;]+; update to 20.2.6 or later$`,
       ),
     );
     expect(data.users.has("dashboard-admin")).toBe(true);

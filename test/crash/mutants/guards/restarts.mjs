@@ -9,6 +9,14 @@ const months = "test/crash/properties/months.test.ts";
 
 /** The guards that keep a daemon running unless Kubernetes can start it again. */
 export const mutants = [
+  ...inFile(`${version}/decide.ts`, "src/operator/hazards/mount-rules.test.ts", [
+    [
+      "release-that-loses-writes",
+      "waits while a kernel",
+      "question.hazard !== undefined && isNewRelease(wanted, daemons)",
+      "false",
+    ],
+  ]),
   ...inFile(`${version}/trial.ts`, `${version}/trial.test.ts`, [
     [
       "release-beside-a-failed-node",

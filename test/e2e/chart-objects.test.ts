@@ -666,11 +666,8 @@ describe("the manifests", () => {
     ...structuredClone(manifests),
     ...objectsOf("manifests/kustomize/protection.yaml"),
   ];
-  const operator: Deployment | undefined = kustomized.find(({ kind }) => kind === "Deployment");
-  operator?.spec?.template.spec?.containers[0]?.env?.push({
-    name: "JACKDAW_COPY_POLICY",
-    value: "keep-ceph.by.kustomize",
-  });
+  const operator = podOf(byName(kustomized)["Deployment rook-ceph-operator"])?.containers[0];
+  operator?.env?.push({ name: "JACKDAW_COPY_POLICY", value: "keep-ceph.by.kustomize" });
 
   test("are what Kustomize installs, with the policy against deletions", async () => {
     const text = await run(testCluster.hyperkube, ["kubectl", "kustomize", join(top, "manifests")]);

@@ -7,7 +7,11 @@ import type {
   NodeActions,
 } from "../../src/cli/commands/recover/node-program.ts";
 import { recover } from "../../src/cli/commands/recover/recover.ts";
-import type { PodExec, RecoveryOptions } from "../../src/cli/commands/recover/recovery.ts";
+import type {
+  PodExec,
+  RecoveryOptions,
+  RecoveryTools,
+} from "../../src/cli/commands/recover/recovery.ts";
 import {
   type Clock,
   ConfigMap,
@@ -89,6 +93,7 @@ export interface RecoveryScene {
       killAfter?: number;
       confirm?: () => Promise<boolean>;
       signal?: AbortSignal;
+      connector?: RecoveryTools["connector"];
       asksToCancel?: () => Promise<boolean>;
       hasOperator?: boolean;
     },
@@ -168,6 +173,7 @@ export async function createRecoveryScene(
     killAfter = Infinity,
     confirm = async () => true,
     asksToCancel,
+    connector = world.ceph,
     signal,
     hasOperator = true,
     ...options
@@ -204,7 +210,7 @@ export async function createRecoveryScene(
     };
     const tools = {
       exec,
-      connector: world.ceph,
+      connector,
       clock: clockOfCommand(world, hasOperator),
       say: (line: string) => void said.push(line),
       confirm,

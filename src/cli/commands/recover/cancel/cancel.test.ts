@@ -397,6 +397,22 @@ describe("an object owns its RGW user again", () => {
     ]);
     expect(await scene.get(sign)).toBeUndefined();
   });
+
+  test("or a run that is interrupted while it waits for the store names the object", async () => {
+    const scene = await withAnn();
+    await scene.kube.delete(Secret, keyOf("rook-ceph-rgw-my-store-admin-ops"));
+    await scene.remove([ann]);
+    const operator = async () => {
+      if (scene.said.at(-1)?.startsWith("Waiting to give")) throw new Error("got SIGINT");
+      if ((await scene.get(sign)) === undefined) return;
+      await scene.world.reconcile(keyOf("rook-ceph"));
+      await scene.world.reconcileOthers();
+    };
+
+    await expect(scene.run({ operator })).rejects.toThrow("got SIGINT");
+    expect(scene.said.at(-1)).toContain("CephObjectStoreUser rook-ceph/ann");
+    expect(scene.said.at(-2)).toContain("make-a-restored-object-the-owner");
+  });
 });
 
 test("the recovery's ConfigMap gets the objects, but no key", async () => {

@@ -98,7 +98,13 @@ async function finishHandOvers(
 ): Promise<readonly OpenHandOver[]> {
   if (open.length === 0) return open;
   tools.say(sayAwaitingHandOvers(open));
-  return awaitHandOvers(tools, open);
+  try {
+    return await awaitHandOvers(tools, open);
+  } catch (error) {
+    // the saved objects are gone, so a second run would not know of these
+    for (const line of explainOpenHandOvers(open)) tools.say(line);
+    throw error;
+  }
 }
 
 /** Resolves to the objects that could not get their RGW users during the pause. */

@@ -87,6 +87,22 @@ describe("with a quorum", () => {
     expect((await scene.get(pool))?.metadata.deletionTimestamp).toBeDefined();
   });
 
+  test("a recovery that finds nothing to repair undoes no deletion", async () => {
+    const { run, output, isDeleted } = await withDeletedClient({ hasQuorum: true });
+    const silent = {
+      command: () => Promise.reject(new CephError("unreachable", "quorum_status", "no answer")),
+      close: async () => {},
+    };
+    const connector = { connect: () => silent };
+    // the first run gives the Secret the keys of the scene's stores
+    await run({ connector });
+
+    await run({ connector });
+
+    expect(output()).toContain("there is nothing to recover");
+    expect(await isDeleted()).toBe(true);
+  });
+
   test("a declined cancellation does not end the command", async () => {
     const { run, output, isDeleted } = await withDeletedClient({ hasQuorum: true });
 

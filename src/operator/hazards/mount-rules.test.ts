@@ -41,7 +41,9 @@ describe("an upgrade to Ceph 21 with read affinity", () => {
     expect(await hasBegun(world)).toBe(false);
     expect(await world.condition("Ready")).toMatchObject({
       reason: "UpgradeRefused",
-      message: expect.stringMatching(/as on node1 .*accept the hazard ReadAffinityLosesWrites/),
+      message: expect.stringMatching(
+        /previous image again before .* as on node1 .*accept the hazard ReadAffinityLosesWrites/,
+      ),
     });
 
     const annotations = { [acceptAnnotation]: "ReadAffinityLosesWrites" };

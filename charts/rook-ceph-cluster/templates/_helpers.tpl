@@ -88,8 +88,8 @@ Removes the empty maps `security.cephx.csi`, `cephx` and `security` from the `sp
 revisions may have fields in them, and the two ways to apply need opposite things:
 
 1. On the client side, Helm removes a map that has left the manifest, with all that others have put into it. So Helm 3 keeps the maps.
-2. On the server side, a map that loses its last field becomes null, which the CRD refuses. Helm 4 and Argo CD may apply in either way, so
-   they keep only a map in which others have fields.
+2. On the server side, a map that loses its last field becomes null, which the CRD refuses. Helm 4 may apply in either way, so it keeps
+   only a map in which others have fields. Argo CD cannot look that up, and its documented Applications apply on the server side.
 */}}
 {{- define "cluster.dropEmptySecurity" }}
 {{- if not (and (include "common.knowsKinds" .root) (hasPrefix "v3." .root.Capabilities.HelmVersion.Version)) }}

@@ -81,9 +81,8 @@ test(
       for (const { place, resource, patch } of patches) {
         const target = `${resource} ${chartObjects[resource]}`.trim().split(" ");
         const release = resource.startsWith("configmap") ? "rook-ceph" : "rook-ceph-cluster";
-        const read = async () =>
-          JSON.parse(await kubectl(["get", ...target, "--output=json", "--show-managed-fields"]));
-        const original = await read();
+        const read = async () => JSON.parse(await kubectl(["get", ...target, "--output=json"]));
+        const { metadata, ...content } = await read();
         await kubectl(["patch", ...target, "--type=merge", `--patch=${patch}`]);
 
         try {
@@ -93,9 +92,12 @@ test(
           failures.push(`${place}: ${String(error)}`);
         }
 
-        // some fields cannot be removed from an object
+        // Some fields cannot be removed, so the object is created again, with Helm as its only owner.
         await kubectl(["delete", ...target]);
-        await kubectl(["create", "--filename=-"], original);
+        await kubectl(["apply", "--server-side", "--field-manager=helm", "--filename=-"], {
+          ...content,
+          metadata: { ...metadata, uid: undefined, resourceVersion: undefined },
+        });
       }
 
       expect(failures).toEqual([]);

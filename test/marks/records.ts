@@ -187,7 +187,7 @@ export const records: readonly RecordMark[] = [
   {
     place: "tag in RGW",
     keys: ["ceph.rook.io/released-by"],
-    on: "the placement tags of the owner of such a bucket. A generated user has it as a second `ceph.rook.io/owner`",
+    on: "the placement tags of the owner of such a bucket. A generated user has it as a second `ceph.rook.io/owner`. The tag of a `bucketOwner` ends with the bucket's marker",
     is: "ownership",
     says: "that no claim has taken the bucket since, and that nobody has retained it. A restore of etcd cannot bring this tag back",
     ifLost: "The bucket is kept, as with the policy `Retain`.",

@@ -120,7 +120,8 @@ export const catalog = {
     BucketNotPurged: {
       meaning:
         "The bucket of a deleted claim still exists, although its hour has ended. The operator cannot reach the store, or it is Rook's or a version of Jackdaw before 0.7.0.",
-      remedy: "Follow the message. If you want to keep the bucket, delete its ObjectBucket.",
+      remedy:
+        "Follow the message. If you want to keep the bucket, set the policy `Retain` in its ObjectBucket.",
     },
     CertificateExpired: {
       meaning:

@@ -377,7 +377,7 @@ interface ServingCluster {
  * all its data, and no volume holds that up: the data of its objects is lost anyway, so nothing has
  * to be removed from Ceph.
  */
-async function findCluster(
+export async function findCluster(
   kube: KubeReader,
   { live, operatorNamespace }: { readonly live: KubeReader; readonly operatorNamespace: string },
   namespace: string,

@@ -3,6 +3,7 @@
 // that no placement lists has no effect.
 
 import type { KubeObject } from "../../library/kube/index.ts";
+import type { RgwBucket } from "../ceph/gateway/buckets.ts";
 import type { RgwUser } from "../ceph/gateway/users.ts";
 
 // older versions of radosgw-admin split tags at "="
@@ -21,18 +22,41 @@ export function namespaceMark({ kind, metadata }: KubeObject): string {
   return `${ownerPrefix}${kind.toLowerCase()}/${metadata.namespace}`;
 }
 
+const generatedReleasePrefix = `${ownerPrefix}released-by/`;
+const namedReleasePrefix = "ceph.rook.io/released-by:";
+
 /**
  * The tag of a user whose bucket waits for its purge, because the claim with this UID was deleted.
  * A generated user has it behind its `namespaceMark`, and with the prefix of an owner's mark. So
- * each release of the operator removes it when it gives the user to another claim.
+ * each release of the operator removes it when it gives the user to another claim. A `bucketOwner`
+ * may have many buckets, so its tag ends with the bucket's marker.
  */
 export function releaseMark(
   claimUid: string,
-  { isGenerated }: { readonly isGenerated: boolean },
+  { isGenerated, bucketId }: { readonly isGenerated: boolean; readonly bucketId: string },
 ): string {
   return isGenerated
-    ? `${ownerPrefix}released-by/${claimUid}`
-    : `ceph.rook.io/released-by:${claimUid}`;
+    ? generatedReleaseMark(claimUid)
+    : `${namedReleasePrefix}${claimUid}/${bucketId}`;
+}
+
+/** The `releaseMark` of a generated user. It needs no marker, because that user has one bucket. */
+export function generatedReleaseMark(claimUid: string): string {
+  return `${generatedReleasePrefix}${claimUid}`;
+}
+
+/** Whether this is the `generatedReleaseMark` of any claim. */
+export function isGeneratedReleaseMark(tag: string): boolean {
+  return tag.startsWith(generatedReleasePrefix);
+}
+
+/** The tags by which any claims have released this bucket of the user. */
+export function releaseMarksOf(user: RgwUser | undefined, { marker }: RgwBucket): string[] {
+  return (user?.placement_tags ?? []).filter(
+    (tag) =>
+      isGeneratedReleaseMark(tag) ||
+      (tag.startsWith(namedReleasePrefix) && tag.endsWith(`/${marker}`)),
+  );
 }
 
 /**

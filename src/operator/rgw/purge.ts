@@ -100,9 +100,25 @@ export async function ensurePurge(
  * could hold one up. `bucket` is from this pass. Pauses between two counts.
  */
 export async function isAtRest(pass: StorePass, path: string, bucket: RgwBucket): Promise<boolean> {
-  if ((await inactivePools(pass)).length > 0) return false;
+  return (await trendOf(pass, path, bucket)) === "atRest";
+}
+
+/**
+ * Like `isAtRest`, for a bucket whose clients may upload for ever. It `mayBePurged` if its count
+ * falls, if it is gone, or if inactive PGs could hold a purge up. Uploads can hide a purge in a
+ * bucket that `grows`.
+ */
+export async function trendOf(
+  pass: StorePass,
+  path: string,
+  bucket: RgwBucket,
+): Promise<"atRest" | "grows" | "mayBePurged"> {
+  if ((await inactivePools(pass)).length > 0) return "mayBePurged";
   await pass.act.pause(sampleMs);
-  return (await countOf(pass, path, bucket)) === versionsAndUploadsIn(bucket);
+  const before = versionsAndUploadsIn(bucket);
+  const count = await countOf(pass, path, bucket);
+  if (count === undefined || count < before) return "mayBePurged";
+  return count === before ? "atRest" : "grows";
 }
 
 /** The present count of the bucket; undefined if it is gone. */

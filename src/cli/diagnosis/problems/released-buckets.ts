@@ -8,10 +8,16 @@ import type { Problem } from "../problem.ts";
 /** The time after the end of its hour within which the operator normally purges a bucket. */
 const patienceMs = 5 * 60_000;
 
+const retain = '{"spec":{"reclaimPolicy":"Retain"}}';
+
 /** The buckets of deleted claims, which use space until the operator purges them. */
 export function releasedBucketProblems({ releasedBuckets, now }: Observed): Problem[] {
-  return releasedBuckets.map((released) => problemOf(released, now));
+  return releasedBuckets.filter(isInDanger).map((released) => problemOf(released, now));
 }
+
+/** Under Rook or an earlier version, the ObjectBucket of a retained bucket remains. */
+const isInDanger = ({ record: { spec, status } }: ReleasedBucket): boolean =>
+  spec.reclaimPolicy === "Delete" || status?.reason === "PurgingBucket";
 
 function problemOf({ record, bucket, claim, dueAt }: ReleasedBucket, now: number): Problem {
   const what = `Bucket ${bucket} of the deleted claim ${claim.namespace}/${claim.name}`;
@@ -33,8 +39,8 @@ function problemOf({ record, bucket, claim, dueAt }: ReleasedBucket, now: number
       detail,
       help: [
         advise(
-          "only Jackdaw's operator 0.7.0 or later purges it; to keep the bucket instead, delete its ObjectBucket",
-          command`kubectl delete objectbucket ${name}`,
+          "only Jackdaw's operator 0.7.0 or later purges it; to keep the bucket instead, set the policy Retain",
+          command`kubectl patch objectbucket ${name} --type merge -p ${retain}`,
         ),
       ],
     };

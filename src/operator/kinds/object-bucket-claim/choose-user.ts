@@ -95,14 +95,17 @@ export async function chooseUser(
       ? [explainClaim({ type: "ownerKept", user: uid })]
       : [];
   const chosen = { outcome: done, found: choice, remarks };
-  if (isShared) return chosen;
+  if (isShared) {
+    const isNewGuest = bound === undefined && bucket !== undefined;
+    return (isNewGuest ? await waitIfReleased(claim, act, source, bucket) : undefined) ?? chosen;
+  }
   const taken = { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket: source.bucket }) };
   if (bound === undefined && (await isClaimed(act, source, bucket))) return taken;
   if (bucket === undefined) return chosen;
   const isOfUser = owns(user, bucket) || owns(former, bucket);
   if (bound !== undefined) return isOfUser ? chosen : taken;
   // this comes before `inherit` reads the owner, whose tags change until the hour has ended
-  const wait = await waitIfReleased(claim, act, bucket);
+  const wait = await waitIfReleased(claim, act, source, bucket);
   if (isOfUser) return wait ?? chosen;
   const inherited = (isNamed ? undefined : await inherit(claim, act, asked, bucket)) ?? taken;
   return wait !== undefined && "found" in inherited ? wait : inherited;
@@ -110,19 +113,24 @@ export async function chooseUser(
 
 /**
  * A bucket that waits for its purge goes to no claim. The pass over its ObjectBucket ends that wait
- * if a claim of the same namespace wants it, so a purge and a binding never overlap.
+ * if a claim of the same namespace wants it, so a purge and a binding never overlap. A guest of
+ * another namespace gets the bucket after the hour, because its StorageClass shares it.
  */
 async function waitIfReleased(
   claim: ObjectBucketClaim,
   { live }: Act,
+  { isShared }: Source,
   { bucket, marker }: RgwBucket,
 ): Promise<StepResult<never, ClaimReason> | undefined> {
   const released = (await listReleasedBuckets(live)).find(({ bucketId }) => bucketId === marker);
   if (released === undefined) return undefined;
-  if (released.claim.namespace !== claim.metadata.namespace)
-    return { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket }) };
-  const message = explainClaim({ type: "stillReleased", bucket });
-  return { outcome: waiting("CancellingPurge", message, recheck.change) };
+  if (released.claim.namespace === claim.metadata.namespace) {
+    const message = explainClaim({ type: "stillReleased", bucket });
+    return { outcome: waiting("CancellingPurge", message, recheck.change) };
+  }
+  if (!isShared) return { outcome: refuse("BucketTaken", { type: "bucketTaken", bucket }) };
+  const message = explainClaim({ type: "releasedElsewhere", bucket });
+  return { outcome: waiting("CancellingPurge", message, recheck.repair) };
 }
 
 /** The id of a new user: `obc-namespace-name-uid`, shortened so that the user can have a policy. */

@@ -21,7 +21,10 @@ export type ClaimFact =
     }
   /** `name` is that of the ObjectBucket that outlives the claim. */
   | { readonly type: "released"; readonly bucket: string; readonly name: string }
-  | { readonly type: "keptWithoutRecord" | "stillReleased"; readonly bucket: string }
+  | {
+      readonly type: "keptWithoutRecord" | "stillReleased" | "releasedElsewhere";
+      readonly bucket: string;
+    }
   | { readonly type: "inherited"; readonly bucket: string; readonly objects: number }
   | { readonly type: "classMissing"; readonly storageClass: string }
   | { readonly type: "classWithoutStore"; readonly storageClass: string }
@@ -92,6 +95,8 @@ export function explainClaim(fact: ClaimFact): string {
       return `The operator keeps bucket ${fact.bucket}, because the CRD of the ObjectBuckets is being deleted; ${explainClaim({ type: "wayToClaimAgain" })}`;
     case "stillReleased":
       return `Bucket ${fact.bucket} comes from a deleted claim; this claim gets it once the operator has cancelled the purge. If RGW is already deleting its objects, the claim waits for the end of that`;
+    case "releasedElsewhere":
+      return `Bucket ${fact.bucket} comes from a deleted claim of another namespace; this claim gets access an hour after that deletion, or when an administrator sets the policy Retain in the Released ObjectBucket`;
     case "inherited":
       return `This claim gets the existing bucket ${fact.bucket}, which has earlier objects (${fact.objects})`;
     case "classMissing":

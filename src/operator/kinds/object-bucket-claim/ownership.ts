@@ -5,11 +5,11 @@ import { keysOf, type RgwUser } from "../../ceph/gateway/users.ts";
 import type { Proof } from "../../reconciler/deletion/gate.ts";
 import {
   adoptionMark,
+  generatedReleaseMark,
   hasMark,
   markIn,
   namespaceMark,
   ownerMark,
-  releaseMark,
 } from "../../rgw/owner-mark.ts";
 import type { Bound, Source } from "./source.ts";
 
@@ -27,7 +27,7 @@ const isGeneratedFor = ({ metadata }: ObjectBucketClaim, uid: string): boolean =
   uid.endsWith(`-${metadata.uid}`);
 
 const isReleasedBy = ({ metadata: { uid } }: ObjectBucketClaim, user: RgwUser): boolean =>
-  uid !== undefined && hasMark(user, releaseMark(uid, { isGenerated: true }));
+  uid !== undefined && hasMark(user, generatedReleaseMark(uid));
 
 /**
  * Whether the user belongs to this very claim: it has the claim's UID in its id or in its mark. The

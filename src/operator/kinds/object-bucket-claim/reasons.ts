@@ -21,7 +21,7 @@ export const claimReasons = {
   },
   CancellingPurge: {
     meaning:
-      "the bucket comes from a deleted claim of the same namespace, and the operator has not yet cancelled its purge",
+      "the bucket comes from a deleted claim, and the operator has not yet cancelled its purge. For a guest of another namespace, it does so only at the end of the hour",
     helps: "if this lasts, `kubectl get objectbuckets -o wide` shows why",
   },
   BucketMissing: {

@@ -60,6 +60,7 @@ import { tightLimits, wantedQuota } from "./quota.ts";
 import type { ClaimReason } from "./reasons.ts";
 import { retireUser } from "./remove.ts";
 import type { Bound, Source } from "./source.ts";
+import { takeReleased } from "./take-released.ts";
 import { restrictTopics } from "./topics.ts";
 import { hasUploadsStopped, resumeUploads } from "./uploads.ts";
 import { ensureVersioningAndLock } from "./versioning.ts";
@@ -116,6 +117,10 @@ export async function reconcileClaim(
   )
     return;
   const held = heldEarly ?? (await hold());
+  const taken = await run("released bucket", async () => ({
+    outcome: await takeReleased({ ...reached, world, act }, known),
+  }));
+  if (!isDone(taken)) return;
   const { found: record } = await run("new object bucket", async () => {
     if (source.bound !== undefined) return { outcome: done, found: source.bound.object };
     tellOfEarlierObjects(act, known);

@@ -67,7 +67,8 @@ export async function withdrawRelease(
 ): Promise<void> {
   const record = await recordOf(act, claim);
   if (record === undefined) return;
-  await setReleaseMark(act, gateway, { ...bound, claim: claim.metadata }, false);
+  const bucketId = record.spec.additionalState?.["bucketId"] ?? "";
+  await setReleaseMark(act, gateway, { ...bound, claim: claim.metadata, bucketId }, false);
   const { name, uid } = record.metadata;
   await act.kube.delete(ObjectBucket, { name }, { uid });
 }

@@ -42,7 +42,7 @@ import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone } from "../../reconciler/pass/steps.ts";
 import { type ReachedStore, reachStoreIfAny } from "../../rgw/in-store.ts";
 import { deleteUnlessLocked, lockedBuckets } from "../../rgw/locked-buckets.ts";
-import { hasMark, namespaceMark, releaseMark, withMark } from "../../rgw/owner-mark.ts";
+import { generatedReleaseMark, hasMark, namespaceMark, withMark } from "../../rgw/owner-mark.ts";
 import { isAtRest } from "../../rgw/purge.ts";
 import { bucketsOf, revokeKeys } from "../../rgw/store-users.ts";
 import { asUser, changeSharedPolicy } from "./bucket.ts";
@@ -88,7 +88,10 @@ export async function removeClaim(
   // a guest's keys go first, because the bucket's owner may be unable to change the policy
   if (bound.isGenerated && user !== undefined)
     await retireUser(act, reached, { claim, bound, user, request: deletionOf(claim), isReleased });
-  if (isReleased) await setReleaseMark(act, gateway, { ...bound, claim: claim.metadata }, true);
+  if (isReleased && bucket !== undefined) {
+    const released = { ...bound, claim: claim.metadata, bucketId: bucket.marker };
+    await setReleaseMark(act, gateway, released, true);
+  }
   const isGuest =
     source.isShared && bucket !== undefined && (bound.bucketId ?? bucket.marker) === bucket.marker;
   // the statement of a borrowed user belongs to the claim that has created it
@@ -225,7 +228,7 @@ export async function retireUser(
   const left = namespaceMark(claim);
   if (hasMark(user, left)) return;
   // one request sets both, because only the second mark then shows whose user it was
-  const released = isReleased ? [releaseMark(claim.metadata.uid, bound)] : [];
+  const released = isReleased ? [generatedReleaseMark(claim.metadata.uid)] : [];
   await modifyUser(act.ceph, gateway, uid, { tags: [...withMark(user, left), ...released] });
 }
 

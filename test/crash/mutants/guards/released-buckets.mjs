@@ -26,7 +26,7 @@ export const mutants = [
   ...inFile(`${claims}/choose-user.ts`, test, [
     [
       "released-binds-during-a-purge",
-      "only once that has stopped",
+      "only once the purge is cancelled",
       "released === undefined",
       "true",
     ],
@@ -36,6 +36,42 @@ export const mutants = [
       "return wait ?? chosen",
       "return chosen",
     ],
+    ["released-to-a-guest", "a guest of the same namespace", "isNewGuest ?", "false ?"],
+    ["released-refuses-a-guest", "a guest of another namespace", "if (!isShared)", "if (true)"],
+  ]),
+  ...inFile(`${claims}/reconcile.ts`, test, [
+    [
+      "released-binds-without-a-record",
+      "waits although the record is deleted",
+      "if (!isDone(taken)) return;",
+      "",
+    ],
+  ]),
+  ...inFile(`${claims}/take-released.ts`, test, [
+    [
+      "released-mark-outlives-a-guest",
+      "a guest has bound while its record",
+      "await removeReleaseMarks(act, gateway, owner.user_id, bucket);",
+      "",
+    ],
+    [
+      "released-mark-outlives-a-rollback",
+      "bound under an earlier release",
+      'tenure === "named" &&',
+      "false &&",
+    ],
+    [
+      "released-taken-during-a-purge",
+      "waits if the record is deleted",
+      '(await trendOf(pass, path, bucket)) === "mayBePurged"',
+      "false",
+    ],
+    [
+      "released-lets-an-owner-write",
+      "a read-only bucketOwner",
+      "marks.some(isGeneratedReleaseMark)",
+      "true",
+    ],
   ]),
   ...inFile("src/operator/rgw/owner-mark.ts", test, [
     [
@@ -43,6 +79,12 @@ export const mutants = [
       "an earlier release has given",
       "return isGenerated ?",
       "return false ?",
+    ],
+    [
+      "released-marks-of-all-buckets",
+      "another one of its bucketOwner",
+      "tag.endsWith(`/${marker}`)",
+      "true",
     ],
   ]),
   ...inFile(`${claims}/released/observe.ts`, test, [
@@ -105,21 +147,35 @@ export const mutants = [
       "() => bucketsOf(act.ceph, gateway, released.user)",
       "nothing",
     ],
+    ["released-kept-during-a-purge", "only once that has stopped", "mayHaveGotPurge ?", "false ?"],
     [
-      "released-kept-during-a-purge",
-      "only once that has stopped",
-      "mayHaveGotPurge && !",
-      "false && !",
+      "released-owner-kept-during-a-purge",
+      "Retain waits while the count",
+      'trend === "mayBePurged"',
+      'trend === "mayBePurged" && own !== undefined',
     ],
     [
+      "released-forgets-a-withdrawn-force",
+      "the force is withdrawn",
+      "!released.isGenerated ||",
+      "(!released.isGenerated && isDue) ||",
+    ],
+    ["released-behind-uploads", "uploads hide the purge", "(isAwaited ||", "(false ||"],
+    [
       "released-mark-stays",
-      "a bucketOwner that a claim has taken",
+      "Retain waits while the count",
       "gateway, own); await setReleaseMark(act, gateway, released, false);",
       "gateway, own);",
     ],
   ]),
   ...inFile(`${claims}/released/reconcile.ts`, test, [
     ["released-in-a-recovery", "has paused it", "whyNot !== undefined", "false"],
+    [
+      "released-dropped-despite-volumes",
+      "a volume holds up",
+      'serving === "doomed"',
+      'serving === "doomed" || serving.volumes.length > 0',
+    ],
     ["released-of-another-operator", "does not watch", "namespace !== watchNamespace", "false"],
     [
       "released-before-its-claim",
@@ -128,6 +184,14 @@ export const mutants = [
       "false",
     ],
   ]),
+  ...inFile(
+    "src/cli/diagnosis/problems/released-buckets.ts",
+    "src/cli/diagnosis/problems/released-buckets.test.ts",
+    [
+      ["released-overdue-unnoticed", "no operator purges", "now > dueAt + patienceMs", "false"],
+      ["released-warns-when-retained", "no operator purges", ".filter(isInDanger)", ""],
+    ],
+  ),
   ...inFile(
     "src/cli/commands/recover/cancel/cancel.ts",
     "src/cli/commands/recover/cancel/cancel.test.ts",

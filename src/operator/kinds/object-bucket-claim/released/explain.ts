@@ -6,7 +6,8 @@ import type { KeptBecause } from "./decide.ts";
 
 /** Facts to report about a released bucket. */
 type ReleasedFact =
-  | { readonly type: "waits" | "requested" | "claimRemains" | "clusterOfRook" | "keptTooLate" }
+  | { readonly type: "waits" | "requested" | "claimRemains" | "clusterOfRook" }
+  | { readonly type: "keptTooLate" | "uploadsGoOn" }
   | { readonly type: "kept"; readonly because: KeptBecause }
   /** `words` are those of Ceph or RGW. */
   | { readonly type: "failed"; readonly words: string };
@@ -35,6 +36,8 @@ export function explainReleased(released: ReleasedBucket, fact: ReleasedFact): s
       return "The operator cannot take over the CephCluster from Rook, so it changes nothing there";
     case "keptTooLate":
       return `Bucket ${bucket} is now to be kept, but RGW may still be deleting its objects for an earlier request; only a restart of all RGWs stops that`;
+    case "uploadsGoOn":
+      return `Bucket ${bucket} is now to be kept, but uploads hide whether RGW is still deleting its objects for an earlier request; stop its S3 clients for a minute`;
     case "kept":
       return `The operator keeps bucket ${bucket} of the deleted ObjectBucketClaim ${claim}, because ${reasons[fact.because]}`;
     case "failed":

@@ -18,11 +18,11 @@ import {
   releasedBucketOf,
 } from "../../../api/object-bucket-claim/released-bucket.ts";
 import { isCephError } from "../../../ceph/ceph-error.ts";
+import { findCluster } from "../../../reconciler/child-work.ts";
 import { whyLeftAlone } from "../../../reconciler/cluster-access/left-alone.ts";
 import { otherOperatorOf } from "../../../reconciler/cluster-access/other-operator.ts";
 import { reachCeph } from "../../../reconciler/cluster-access/reach-ceph.ts";
 import { takeOverRefusal } from "../../../reconciler/cluster-access/take-over-refusal.ts";
-import { tenantOf } from "../../../reconciler/cluster-access/tenant.ts";
 import { hasFinalizer } from "../../../reconciler/deletion/finalizer.ts";
 import type { OperatorDependencies } from "../../../reconciler/dependencies.ts";
 import { guarded, ObjectGoneError } from "../../../reconciler/pass/guarded.ts";
@@ -79,11 +79,11 @@ async function work(
   const whyNot = (await whyLeftAlone(kube, namespace)) ?? labelledNotToReconcile(record);
   if (whyNot !== undefined) return waitFor(whyNot);
   // the end of the wait rests on the confirmation, so it must not come from the cache
-  const cluster = await tenantOf(live, namespace);
-  const isConfirmed = isCleanupConfirmed(cluster);
+  const serving = await findCluster(live, deps, namespace);
   // the bucket has the fate of its cluster and of its store
-  if (cluster === undefined || (isConfirmed && cluster.metadata.deletionTimestamp !== undefined))
-    return done;
+  if (serving === "none" || serving === "doomed") return done;
+  const { cluster } = serving;
+  const isConfirmed = isCleanupConfirmed(cluster);
   const store = await live.get(CephObjectStore, key);
   if (store === undefined) return done;
   if (await isStillReleasing(live, released))

@@ -3,7 +3,11 @@ import { startCountedOperator } from "../../../../../test/support/counted-operat
 import { withOldAdminApi } from "../../../../../test/support/object-lock.ts";
 import { bucketClass, keyOf, objectOf } from "../../../../../test/support/store-objects.ts";
 import { createStoreScene } from "../../../../../test/support/store-scene.ts";
-import { ConfigMap, CustomResourceDefinition } from "../../../../library/kube/index.ts";
+import {
+  ConfigMap,
+  CustomResourceDefinition,
+  PersistentVolume,
+} from "../../../../library/kube/index.ts";
 import { CephCluster } from "../../../api/ceph-cluster/ceph-cluster.ts";
 import { CephObjectStore } from "../../../api/ceph-object-store/ceph-object-store.ts";
 import {
@@ -22,6 +26,7 @@ import { createReleasedReconciler } from "./reconcile.ts";
 
 const photos = { storageClassName: "deleted", bucketName: "photos" };
 const ofAnn = { ...photos, additionalConfig: { bucketOwner: "ann" } };
+const guest = { storageClassName: "shared" };
 const ready = expect.stringMatching(/^ReconcileSucceeded/);
 const forced = { metadata: { annotations: { [forceDeletion]: "true" } } };
 const retained = { spec: { reclaimPolicy: "Retain" } };
@@ -62,6 +67,16 @@ async function afterDeletion(...given: Parameters<typeof withClaim>) {
   const scene = await withClaim(...given);
   expect(await scene.remove(Claim, "apps/one")).toBe("gone");
   return scene;
+}
+
+/** Returns a function that creates the released ObjectBucket again, as a restore of etcd does. */
+async function backUpRecord({ kube, key, record }: Awaited<ReturnType<typeof withClaim>>) {
+  const { metadata, spec = {} } = (await record()) ?? {};
+  return () =>
+    kube.create(ObjectBucket, {
+      ...objectOf(ObjectBucket, key.name, spec),
+      metadata: { ...key, labels: { ...metadata?.labels } },
+    });
 }
 
 describe("the whole operator", () => {
@@ -164,6 +179,16 @@ describe("a deleted claim whose bucket has objects", () => {
     expect(await listReleasedBuckets(kube)).toHaveLength(1);
   });
 
+  test("withdraws the tag of a bucketOwner after a late Retain", async () => {
+    const scene = await withClaim(ofAnn);
+    await interrupt(scene);
+    expect(scene.owner()?.placement_tags).toHaveLength(1);
+    await scene.kube.mergePatch(ObjectBucket, { name: "obc-apps-one" }, retained);
+
+    expect(await scene.pass(Claim, "apps/one")).toBe("gone");
+    expect(scene.owner()?.placement_tags).toEqual([]);
+  });
+
   test("withdraws an interrupted release after a Retain", async () => {
     const scene = await withClaim();
     await interrupt(scene);
@@ -207,6 +232,53 @@ describe("within the hour", () => {
 
     await remove(Claim, "apps-two/one");
     await endWait();
+    expect(objectsLeft()).toBeUndefined();
+  });
+
+  test("a guest of the same namespace gets the bucket only once the purge is cancelled", async () => {
+    const { kube, key, create, pass, record, holder, objectsLeft } = await afterDeletion();
+    const pause = (value: string | null) =>
+      kube.mergePatch(ObjectBucket, key, {
+        metadata: { labels: { "ceph.rook.io/do-not-reconcile": value } },
+      });
+    await pause("true");
+
+    expect(await create(Claim, "apps/guest", guest)).toMatch(/^CancellingPurge/);
+    expect(holder("apps/guest")).toBeUndefined();
+
+    await pause(null);
+    expect(await pass(Claim, "apps/guest")).toEqual(ready);
+    expect([objectsLeft(), await record()]).toEqual([50, undefined]);
+  });
+
+  test("a guest of another namespace gets the bucket only after the hour", async () => {
+    const { create, pass, holder, objectsLeft, endWait } = await afterDeletion();
+
+    expect(await create(Claim, "apps-two/guest", guest)).toMatch(/^CancellingPurge: .* hour/);
+    expect(holder("apps-two/guest")).toBeUndefined();
+
+    await endWait();
+    expect([await pass(Claim, "apps-two/guest"), objectsLeft()]).toEqual([ready, 50]);
+  });
+
+  test("the bucket is purged while a volume holds up the destruction of the cluster", async () => {
+    const { kube, passReleased, objectsLeft } = await afterDeletion();
+    const csi = {
+      driver: "rook-ceph.rbd.csi.ceph.com",
+      volumeHandle: "one",
+      volumeAttributes: { clusterID: "rook-ceph" },
+    };
+    await kube.create(PersistentVolume, {
+      apiVersion: "v1",
+      kind: "PersistentVolume",
+      metadata: { name: "pvc-1" },
+      spec: { csi, capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] },
+    });
+    await kube.mergePatch(CephCluster, keyOf("rook-ceph"), confirmed);
+    await kube.delete(CephCluster, keyOf("rook-ceph"));
+
+    await passReleased();
+
     expect(objectsLeft()).toBeUndefined();
   });
 
@@ -310,19 +382,75 @@ describe("at the end of the wait, the operator", () => {
     ["its own user", photos],
     ["a bucketOwner", ofAnn],
   ])("keeps the bucket of %s that a claim has taken before a restore of etcd", async (_, spec) => {
-    const { kube, key, record, create, remove, endWait, objectsLeft } = await afterDeletion(spec);
-    const { metadata, spec: saved = {} } = (await record()) ?? {};
+    const scene = await afterDeletion(spec);
+    const { record, create, remove, endWait, objectsLeft } = scene;
+    const restore = await backUpRecord(scene);
     expect(await create(Claim, "apps/two", { ...spec, storageClassName: "kept" })).toEqual(ready);
     await remove(Claim, "apps/two");
 
-    const restored = objectOf(ObjectBucket, key.name, saved);
-    await kube.create(ObjectBucket, {
-      ...restored,
-      metadata: { ...key, labels: { ...metadata?.labels } },
-    });
+    await restore();
     await endWait();
 
     expect([objectsLeft(), await record()]).toEqual([50, undefined]);
+  });
+
+  test.each([
+    ["an heir", photos, { ...photos, storageClassName: "kept" }],
+    ["a claim of the bucketOwner", ofAnn, ofAnn],
+    ["a guest", photos, guest],
+    ["a guest of the bucketOwner", ofAnn, guest],
+  ])("keeps the bucket that %s has bound while its record was away", async (_, first, second) => {
+    const scene = await afterDeletion(first);
+    const { kube, key, record, create, remove, endWait, objectsLeft } = scene;
+    const restore = await backUpRecord(scene);
+    await kube.delete(ObjectBucket, key);
+    expect(await create(Claim, "apps/two", second)).toEqual(ready);
+    await remove(Claim, "apps/two");
+
+    await restore();
+    await endWait();
+
+    expect([objectsLeft(), await record()]).toEqual([50, undefined]);
+  });
+
+  test("keeps the bucket of a bucketOwner that was bound under an earlier release", async () => {
+    const scene = await afterDeletion(ofAnn);
+    const { kube, key, create, pass, remove, owner, endWait, objectsLeft } = scene;
+    const restore = await backUpRecord(scene);
+    const tags = owner()?.placement_tags;
+    await kube.delete(ObjectBucket, key);
+    await create(Claim, "apps/two", ofAnn);
+    // that release has left the tag
+    Object.assign(owner() ?? {}, { placement_tags: tags });
+    await pass(Claim, "apps/two");
+    await remove(Claim, "apps/two");
+
+    await restore();
+    await endWait();
+
+    expect(objectsLeft()).toBe(50);
+  });
+
+  test("leaves a read-only bucketOwner so when a claim removes its tag", async () => {
+    const { kube, key, create, owner } = await afterDeletion(ofAnn);
+    await kube.delete(ObjectBucket, key);
+    Object.assign(owner() ?? {}, { op_mask: "read" });
+
+    await create(Claim, "apps/two", ofAnn);
+
+    expect(owner()).toMatchObject({ op_mask: "read", placement_tags: [] });
+  });
+
+  test("purges the bucket although a claim has bound another one of its bucketOwner", async () => {
+    const { create, remove, data, endWait } = await afterDeletion(ofAnn);
+    const films = { ...ofAnn, bucketName: "films", storageClassName: "kept" };
+    await create(Claim, "apps/two", films);
+    await remove(Claim, "apps/two");
+    expect(await create(Claim, "apps/three", films)).toEqual(ready);
+
+    await endWait();
+
+    expect([...data.buckets.keys()]).toEqual(["films"]);
   });
 
   test("leaves a bucketOwner as it was", async () => {
@@ -370,11 +498,11 @@ describe("at the end of the wait, the operator", () => {
 describe("while RGW purges the bucket", () => {
   /** Each purge times out, and then deletes an object before each count until it is stopped. */
   function slowDown({ world, changeBucket, objectsLeft }: Awaited<ReturnType<typeof withClaim>>) {
-    const rgw = { isPurging: false };
+    const rgw = { isPurging: false, change: -1 };
     world.ceph.intercept(({ prefix }, when) => {
       if (when === "after") return;
       if (prefix === "rgw bucket get" && rgw.isPurging)
-        changeBucket({ objects: (objectsLeft() ?? 0) - 1 });
+        changeBucket({ objects: (objectsLeft() ?? 0) + rgw.change });
       if (prefix !== "rgw bucket rm") return;
       rgw.isPurging = true;
       throw new CephError("timedOut", prefix, "no answer within 15 s");
@@ -394,6 +522,77 @@ describe("while RGW purges the bucket", () => {
     rgw.isPurging = false;
     expect(await pass(Claim, "apps/two")).toEqual(ready);
     expect(owner()?.op_mask).toBe("read, write, delete");
+  });
+
+  type Scene = Awaited<ReturnType<typeof withClaim>>;
+  type Change = (scene: Scene, rgw: ReturnType<typeof slowDown>) => unknown;
+  const meanwhile: Record<string, Change> = {
+    "nothing else happens": () => undefined,
+    "uploads hide the purge": (_, rgw) => Object.assign(rgw, { change: 1 }),
+    "the force is withdrawn": ({ kube, key }) =>
+      kube.mergePatch(ObjectBucket, key, { metadata: { annotations: null } }),
+    "the record is deleted": ({ kube, key }) => kube.delete(ObjectBucket, key),
+  };
+
+  test.each(Object.entries(meanwhile))(
+    "a claim of its bucketOwner waits if %s",
+    async (_, change) => {
+      const scene = await afterDeletion(ofAnn);
+      const { create, pass, endWait, holder } = scene;
+      const rgw = slowDown(scene);
+      await endWait();
+      await change(scene, rgw);
+
+      expect(await create(Claim, "apps/two", ofAnn)).toMatch(/^CancellingPurge/);
+      expect(holder("apps/two")).toBeUndefined();
+
+      rgw.isPurging = false;
+      expect(await pass(Claim, "apps/two")).toEqual(ready);
+    },
+  );
+
+  test.each([
+    ["an heir", photos],
+    ["a guest", guest],
+  ])("%s waits although the record is deleted", async (_, spec) => {
+    const scene = await afterDeletion();
+    const { kube, key, create, pass, endWait, owner } = scene;
+    const rgw = slowDown(scene);
+    await endWait();
+    await kube.delete(ObjectBucket, key);
+
+    expect(await create(Claim, "apps/two", spec)).toMatch(/^CancellingPurge/);
+
+    rgw.isPurging = false;
+    expect(await pass(Claim, "apps/two")).toEqual(ready);
+    expect(owner()?.op_mask).toBe("read, write, delete");
+  });
+
+  test("a guest gets it only after the purge has stopped", async () => {
+    const scene = await afterDeletion();
+    const rgw = slowDown(scene);
+    await scene.endWait();
+
+    expect(await scene.create(Claim, "apps/guest", guest)).toMatch(/^CancellingPurge/);
+
+    rgw.isPurging = false;
+    expect(await scene.pass(Claim, "apps/guest")).toEqual(ready);
+  });
+
+  test("Retain waits while the count of a bucketOwner falls, and warns if it rises", async () => {
+    const scene = await afterDeletion(ofAnn);
+    const { kube, key, endWait, passReleased, record, said } = scene;
+    const rgw = slowDown(scene);
+    await endWait();
+    await kube.mergePatch(ObjectBucket, key, retained);
+
+    await passReleased();
+    expect((await record())?.status?.message).toContain("only a restart of all RGWs");
+
+    rgw.change = 1;
+    await passReleased();
+    expect([await record(), said("PurgeMayRun").length]).toEqual([undefined, 1]);
+    expect(scene.owner()?.placement_tags).toEqual([]);
   });
 
   test("a claim that is no longer forced does not release it", async () => {

@@ -12,7 +12,7 @@ import {
 } from "../../../reconciler/pass/outcome.ts";
 import { isDone } from "../../../reconciler/pass/steps.ts";
 import { deleteUnlessLocked, lockedBuckets } from "../../../rgw/locked-buckets.ts";
-import { isAtRest, type StorePass } from "../../../rgw/purge.ts";
+import { type StorePass, trendOf } from "../../../rgw/purge.ts";
 import { bucketsOf } from "../../../rgw/store-users.ts";
 import { asUser } from "../bucket.ts";
 import { explainClaim } from "../explain.ts";
@@ -30,6 +30,8 @@ interface Found {
   readonly user: RgwUser | undefined;
   readonly own: RgwUser | undefined;
   readonly isDue: boolean;
+  /** Whether a claim waits for the bucket. */
+  readonly isAwaited: boolean;
 }
 
 /**
@@ -51,13 +53,14 @@ export async function purgeOrKeep(
     return removeOwner(pass, released, own);
 
   const isDue = world.now >= released.dueAt || isForced(released.record) || isConfirmed;
-  const found = { released, bucket, user, own, isDue };
   const objections = await observeObjections(act.live, released);
+  const isAwaited = objections.awaitedIn.length > 0;
+  const found = { released, bucket, user, own, isDue, isAwaited };
   const because = whyKept(released, { ...objections, ...found });
   if (because !== undefined) return keep(pass, found, because);
   if (isDue) return purge(pass, found);
   // no watch reports that an administrator has handed the bucket to another namespace
-  const pollMs = objections.awaitedIn.length > 0 ? recheck.repair : undefined;
+  const pollMs = isAwaited ? recheck.repair : undefined;
   const outcome = waiting("Deleting", explainReleased(released, { type: "waits" }), pollMs);
   return withDeadline(outcome, released.dueAt - world.now);
 }
@@ -97,19 +100,19 @@ async function withLockOf({ act, gateway }: StorePass, found: Found): Promise<Rg
 /** Leaves the bucket as the policy Retain does, once no purge of an earlier pass runs. */
 async function keep(
   pass: StorePass,
-  { released, bucket, own, isDue }: Found,
+  { released, bucket, own, isDue, isAwaited }: Found,
   because: KeptBecause,
 ): Promise<StepOutcome<string>> {
   const { act, gateway } = pass;
-  const mayHaveGotPurge = released.isGenerated
-    ? own !== undefined && hasUploadsStopped(own)
-    : isDue;
+  // a `bucketOwner` shows no sign of a purge, and a user may have withdrawn what made one due
+  const mayHaveGotPurge = !released.isGenerated || (own !== undefined && hasUploadsStopped(own));
   const path = bucketPath(released.bucket, released.user);
-  const mayBePurged = mayHaveGotPurge && !(await isAtRest(pass, path, bucket));
-  if (mayBePurged && own !== undefined)
-    return waiting("Deleting", explainReleased(released, { type: "keptTooLate" }), recheck.repair);
-  if (mayBePurged) {
-    // the clients of a `bucketOwner` may change the count for ever
+  const trend = mayHaveGotPurge ? await trendOf(pass, path, bucket) : "atRest";
+  if (trend === "mayBePurged") return tooLate(released, "keptTooLate");
+  const mayHidePurge = trend === "grows" && (isDue || own !== undefined);
+  if (mayHidePurge && (isAwaited || own !== undefined)) return tooLate(released, "uploadsGoOn");
+  if (mayHidePurge) {
+    // the clients of a `bucketOwner` may upload for ever, and no claim is about to get the bucket
     const message = explainClaim({ type: "mayBePurged", bucket: released.bucket });
     act.record({ type: "Warning", reason: "PurgeMayRun", message });
   } else {
@@ -120,6 +123,9 @@ async function keep(
   await setReleaseMark(act, gateway, released, false);
   return done;
 }
+
+const tooLate = (released: ReleasedBucket, type: "keptTooLate" | "uploadsGoOn") =>
+  waiting("PurgingBucket", explainReleased(released, { type }), recheck.repair);
 
 /** Removes the user of a bucket that is gone. A user that others may need only loses its tag. */
 async function removeOwner(

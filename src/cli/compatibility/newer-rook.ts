@@ -60,7 +60,7 @@ export interface DroppedFields {
 }
 
 /** In any kind, these would say which pool, file system or user an object stands for. */
-const namingFields = ["spec.name", "spec.tenant"];
+const namingFields: readonly string[] = ["spec.name", "spec.tenant"];
 
 /**
  * Looks at all namespaces, because CRDs apply to all; only at `namespace` for a kind that the user

@@ -222,7 +222,7 @@ export type CodingFault = Pick<KnownFault, "versions" | "source">;
  * One request that both writes and truncates can corrupt an object. Ceph 18, 20 and 21 have the same
  * code, but no version that mends it, so only Ceph 19 gives a user anything to act on.
  */
-const writeWithTruncate: CodingFault = {
+const writeWithTruncate: Readonly<CodingFault> = {
   versions: [
     [19, 2, 0],
     [19, 2, 8],

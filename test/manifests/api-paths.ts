@@ -27,9 +27,10 @@ const ofKubernetes =
   /\.(nodeAffinity|podAffinity|podAntiAffinity|tolerations|topologySpreadConstraints|probe|volumeSource|volumeClaimTemplates?|targetRef|claims|\w+(Ref|From))$/;
 
 function* fieldsBelow(schema: Schema, path: string): Generator<string> {
-  const parts = Object.entries(schema.properties ?? {}).map(
-    ([name, each]): [string, Schema] => [`${path}.${name}`, each],
-  );
+  const parts = Object.entries(schema.properties ?? {}).map(([name, each]): [string, Schema] => [
+    `${path}.${name}`,
+    each,
+  ]);
   if (schema.items) parts.push([`${path}[]`, schema.items]);
   if (typeof schema.additionalProperties === "object")
     parts.push([`${path}.*`, schema.additionalProperties]);

@@ -7,9 +7,9 @@ const root = new URL("../../", import.meta.url).pathname;
 /** A command with its arguments, up to the end of its clause, its string or its stage of a pipe. */
 const kubectl = /\bkubectl (?:-n|[a-z-]+) [^;,|`"\n]+/g;
 
-/** The commands about nodes and volumes, and those whose files have the namespaces. */
+/** The commands about objects without a namespace, and those whose files have the namespaces. */
 const needsNone =
-  /^kubectl (apply|cordon|uncordon|drain|taint|\S+ (nodes?|pv|storageclass|namespace))\b/;
+  /^kubectl (apply|cordon|uncordon|drain|taint|\S+ (nodes?|pv|objectbucket|storageclass|namespace))\b/;
 
 const withoutNamespace = (text: string): string[] =>
   (text.match(kubectl) ?? []).filter(

@@ -72,6 +72,10 @@ describe.each(records.filter(({ names }) => names.includes("buckets")))(
         for (const object of world.user.list(kind)) world.user.remove(kind, object);
 
       await runOperator(world);
+      // a bucket with objects outlives its claim by an hour
+      expect([...storeOf(world).buckets.keys()]).toContain("photos");
+      await world.clock.advance(3_600_000);
+      await runOperator(world);
 
       const { users, buckets, accounts, topics } = storeOf(world);
       expect(kinds.flatMap((kind) => world.user.list(kind))).toEqual([]);

@@ -22,7 +22,16 @@ from .program import GivesUp, answer, answering
 
 DATA = "/data-dir"
 # what Ceph and mon.sh create in a mon's folder; anything else may be a user's copy
-OWN_FILES = {"ceph_version_when_created", "created_at", "external_log_to", "keyring", "keyring.new", "kv_backend", "min_mon_release", "store.db"}
+OWN_FILES = {
+    "ceph_version_when_created",
+    "created_at",
+    "external_log_to",
+    "keyring",
+    "keyring.new",
+    "kv_backend",
+    "min_mon_release",
+    "store.db",
+}
 MOST = 50  # so many mons fit in a list of the answer
 
 

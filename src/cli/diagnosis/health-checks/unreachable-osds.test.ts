@@ -24,16 +24,16 @@ test("the remedy for a false OSD_UNREACHABLE with IPv6 leads to the update that 
     message: "1 osds(s) are not reachable",
     detail: ["osd.0's public address is not in '2001:db8::/48' subnet"],
   });
-  await patchSpec(world, withCeph("19.2.7"));
+  await patchSpec(world, withCeph("19.2.9"));
   expect(await world.condition("Ready")).toMatchObject({ reason: "UpgradeRefused" });
 
   const status = decideChecked(await observe({ kube, connector, clock, namespace }));
-  expect(remediesOf(status)).toMatch(/IPv6.*muteHealthWarning.*update to 19\.2\.7/);
+  expect(remediesOf(status)).toMatch(/IPv6.*muteHealthWarning.*update to 19\.2\.9/);
 
   await patchSpec(world, {
     healthCheck: { muteHealthWarning: { OSD_UNREACHABLE: { policy: "mute" } } },
   });
   await clock.advance(120_000);
   await world.settle();
-  expect((await world.cluster()).status?.version).toMatchObject({ version: "19.2.7-0" });
+  expect((await world.cluster()).status?.version).toMatchObject({ version: "19.2.9-0" });
 });

@@ -121,14 +121,14 @@ describe("a version that damages data", () => {
 test.each([
   [
     "19.2.3",
-    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update .*cephx.*; update to 19\.2\.7 or later$/,
+    /runs Ceph 19\.2\.3, .*bluestore_elastic_shared_blobs.*70390\); update .*cephx.*; update to 19\.2\.9 or later$/,
   ],
-  ["19.2.5", /bypass of cephx .*; update to 19\.2\.7 or later$/],
-  ["20.2.3", /bypass of cephx .*; update to 20\.2\.5 or later$/],
+  ["19.2.5", /bypass of cephx .*; update to 19\.2\.9 or later$/],
+  ["20.2.3", /bypass of cephx .*; update to 20\.2\.6 or later$/],
   ["19.2.6", /^Cluster created successfully$/],
   [
     "20.2.0",
-    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update .*cephx.*; update to 20\.2\.5 or later$/,
+    /read affinity.*16839\), and .*allow_ec_optimizations.*71642\); update .*cephx.*; update to 20\.2\.6 or later$/,
   ],
 ])("a cluster with Ceph %s is Ready, and names the known faults", async (version, message) => {
   expect(await (await start(version)).condition("Ready")).toMatchObject({
@@ -164,7 +164,7 @@ test("an update that is known to fail is refused, even with allowUnsupported", a
   expect(await world.condition("Ready")).toMatchObject({
     reason: "UpgradeRefused",
     message: expect.stringMatching(
-      /20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.5 or later/,
+      /20\.2\.3, which lacks the cephx key type aes256k .*, but daemons run 19\.2\.6; use 20\.2\.6 or later/,
     ),
   });
   expect(await images(world)).toEqual([imageOf("19.2.6")]);

@@ -39,7 +39,10 @@ const ofOperator: Descriptions<(typeof settings)[number]["flag"]> = {
     "`info`",
     "error, warn, info, debug; Rook's `CRITICAL`, `WARNING`, `NOTICE` and `TRACE` select the closest of these levels",
   ],
-  "log-format": ["`json` in the cluster, `text` outside", "json, text"],
+  "log-format": [
+    "`json` in the cluster, `text` outside",
+    "json, text; on a terminal, `text` has short lines, and the changes of `Ready` stand out",
+  ],
   "ceph-transport": [
     "`librados` in the cluster, `exec` outside",
     "how the operator reaches Ceph: librados, or `exec` in a mon's Pod",

@@ -2,6 +2,7 @@ import winston from "winston";
 import { type Clock, systemClock } from "../../kube/clock.ts";
 import type { LogFields, Logger } from "../../kube/logger.ts";
 import { logValue, redactMatches, redactText } from "./log-value.ts";
+import { terminalLines, textLine } from "./text-lines.ts";
 
 /** The levels, from the most to the least important. */
 export type LogLevel = "error" | "warn" | "info" | "debug";
@@ -14,7 +15,7 @@ export interface WinstonLoggerOptions {
   level: LogLevel | (() => LogLevel);
   /**
    * `json`: one object per line, with `time`, `level`, `message` and the fields; `text`: for
-   * humans.
+   * humans, with short lines if the stream is a terminal.
    */
   format: "json" | "text";
   /** Standard output if absent. */
@@ -42,7 +43,10 @@ export function createWinstonLogger(options: WinstonLoggerOptions): Logger {
     const least = typeof options.level === "function" ? options.level() : options.level;
     return ranks[level] <= ranks[least];
   };
-  const toLine = format === "json" ? jsonLine : textLine;
+  const output = stream ?? process.stdout;
+  const isTerminal = "isTTY" in output && output.isTTY === true;
+  const forHumans = isTerminal ? terminalLines(output) : textLine;
+  const toLine = format === "json" ? jsonLine : forHumans;
   const logger = winston.createLogger({
     level: "debug",
     format: winston.format.printf((info) =>
@@ -87,51 +91,4 @@ function jsonLine(time: string, level: string, message: string, fields: LogField
   for (const [name, value] of Object.entries(fields))
     entry[name in entry ? `${name}_` : name] = value;
   return JSON.stringify(entry);
-}
-
-/**
- * `2026-01-01T00:00:00.000Z info  Message name=value`, and the stacks of errors on separate lines.
- */
-function textLine(time: string, level: string, message: string, fields: LogFields): string {
-  let line = `${time} ${level.padEnd(5)} ${message}`;
-  const stacks: string[] = [];
-  for (const [name, value] of Object.entries(fields)) {
-    if (value === undefined) continue;
-    line += ` ${name}=${isToldError(value) ? quoted(errorText(value, stacks)) : textOf(value)}`;
-  }
-  return [line, ...stacks].join("\n");
-}
-
-interface ToldError {
-  name: string;
-  message: string;
-  code?: unknown;
-  stack?: string;
-  cause?: unknown;
-}
-
-function isToldError(value: unknown): value is ToldError {
-  return (
-    typeof value === "object" &&
-    value !== null &&
-    "name" in value &&
-    typeof value.name === "string" &&
-    "message" in value &&
-    typeof value.message === "string"
-  );
-}
-
-function errorText(error: ToldError, stacks: string[]): string {
-  if (error.stack !== undefined) stacks.push(error.stack.replaceAll(/^\s*/gm, "    "));
-  const own = `${error.name}${error.code === undefined ? "" : ` ${textOf(error.code)}`}: ${error.message}`;
-  if (error.cause === undefined) return own;
-  return `${own}; caused by ${isToldError(error.cause) ? errorText(error.cause, stacks) : textOf(error.cause)}`;
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? quoted(value) : JSON.stringify(value);
-}
-
-function quoted(text: string): string {
-  return /^[^\s"=]+$/.test(text) ? text : JSON.stringify(text);
 }

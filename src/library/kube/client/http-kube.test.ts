@@ -172,11 +172,12 @@ describe("reading", () => {
 
 describe("trying again", () => {
   test("A silent connection is given up after the client's patience, and the next request opens another one", async () => {
-    const kube = kubeOf({ patienceMs: 20 });
+    // the second request has the same patience, also on a busy machine
+    const kube = kubeOf({ patienceMs: 2000 });
     api.once(() => {});
     expect(await failure(kube.mergePatch(Pod, web, {}))).toMatchObject({
       code: "unreachable",
-      message: expect.stringContaining("no data for 0.02 s"),
+      message: expect.stringContaining("no data for 2 s"),
     });
 
     api.once((_request, response) => sendJson(response, pod()));

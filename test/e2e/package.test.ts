@@ -44,7 +44,7 @@ afterAll(() => rm(root, { recursive: true, force: true }));
 const filesOf = async (folder: UserFolder) =>
   (await folder.do("cd node_modules/jackdaw && find . -type f | sort")).trim().split("\n");
 
-test("both ways install the same files, only what runs, the manifests, and no Node", async () => {
+test("both ways install the same files, only what runs, the manifests and the manual, and no Node", async () => {
   const files = await filesOf(packed);
 
   // a chunk is named after its content, which includes the commit of the build
@@ -53,9 +53,11 @@ test("both ways install the same files, only what runs, the manifests, and no No
   expect(withoutHashes(await filesOf(cloned))).toEqual(withoutHashes(files));
   expect(
     files.filter(
-      (file) => !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml)$/.test(file),
+      (file) =>
+        !/^\.\/(dist\/.*\.mjs|lib\/.*\.(mjs|d\.ts)|manifests\/.*\.yaml|docs\/.*)$/.test(file),
     ),
   ).toEqual([
+    "./CHANGELOG.md",
     "./LICENSE",
     "./README.md",
     "./dist/licenses.txt",
@@ -64,6 +66,7 @@ test("both ways install the same files, only what runs, the manifests, and no No
     "./manifests/rescue/fail-over.sh",
     "./package.json",
   ]);
+  expect(files).toContain("./docs/reference/codes.md");
   expect((await cloned.do("ls node_modules/.bin")).split("\n")).not.toContain("node");
 });
 
@@ -166,6 +169,14 @@ test("init writes a project that installs, passes its tests, and runs on a simul
     await dev.until("Starting");
     await kubectl("apply -f example.yaml");
     await kubectl("wait --for=condition=Ready memcached/sessions --timeout=60s");
+
+    await packed.do(`cd shop && echo 'console.log("has reloaded");' >>operator.ts`);
+    await dev.until("has reloaded");
+    await packed.do(
+      `cd shop && node main.ts crds | '${testCluster.hyperkube}' kubectl --kubeconfig dev.kubeconfig apply -f -`,
+    );
+    await kubectl("delete deployment sessions");
+    await kubectl("wait --for=create deployment/sessions --timeout=60s");
   } finally {
     await dev.interrupt();
   }

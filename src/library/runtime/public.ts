@@ -59,7 +59,7 @@ export {
 export { addFinalizer, removeFinalizer } from "./pass/finalizers.ts";
 export type { ConditionInput, Pass, ReconcileFunction, StatusInput } from "./pass/pass.ts";
 export { mergeStatus, patchStatus } from "./pass/status.ts";
-export { defineOperator, type Operator } from "./program/operator.ts";
+export { defineOperator, type Operator, type OperatorPod } from "./program/operator.ts";
 export {
   type CustomObject,
   defineResource,

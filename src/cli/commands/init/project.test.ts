@@ -67,7 +67,10 @@ test("dev.ts brings the example to Ready, also if the controller owns a kind of 
     });`;
   const controller = project["operator.ts"]?.replace(".reconcile(", ".owns(ServiceMonitor)$&");
   const folder = writeProject({ "operator.ts": `${monitors}\n${controller}` });
-  await node("test/support/bundle.mjs", `${folder}/dev.ts`, `${folder}/dev.mjs`);
+  // the project has no node_modules, so both of its processes run from bundles
+  for (const name of ["dev", "main"])
+    await node("test/support/bundle.mjs", `${folder}/${name}.ts`, `${folder}/${name}.mjs`);
+  writeFileSync(`${folder}/main.ts`, 'import "./main.mjs";\n');
   const example = parse(project["example.yaml"] ?? "");
   const kind = defineKind({ ...example, plural: "memcacheds", namespaced: true });
   const key = { namespace: "default", name: "sessions" };
@@ -78,7 +81,7 @@ test("dev.ts brings the example to Ready, also if the controller owns a kind of 
   for (const output of [dev.stdout, dev.stderr]) output.on("data", (text) => (printed += text));
   const until = async (isReached: () => boolean | Promise<boolean>) => {
     while (!(await isReached())) {
-      expect(printed).not.toContain("InvalidImage");
+      expect(printed).not.toMatch(/InvalidImage|Failed running/);
       if (dev.exitCode !== null) throw new Error(printed);
       await sleep(100);
     }

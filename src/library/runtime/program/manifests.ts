@@ -4,7 +4,7 @@ import type { Deployment } from "../../kube/kinds.ts";
 import type { KubeObject, ObjectMeta } from "../../kube/object.ts";
 import { type ControllerManager, createManager, forwardTo } from "../manager/controller-manager.ts";
 import type { PolicyRule } from "../manager/declarations.ts";
-import type { Operator } from "./operator.ts";
+import type { Operator, OperatorPod } from "./operator.ts";
 
 /** Where and from what an operator runs. */
 export interface ManifestOptions {
@@ -113,12 +113,13 @@ export function manifestsOf(
     options.namespace === undefined
       ? [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }]
       : [];
-  return [...described.crds(), ...own, ...objects, deploymentOf(metadata, options)];
+  return [...described.crds(), ...own, ...objects, deploymentOf(metadata, options, operator.pod)];
 }
 
 function deploymentOf(
   metadata: { name: string; namespace: string; labels: Record<string, string> },
   options: ManifestOptions,
+  { volumes, ...ofContainer }: OperatorPod = {},
 ): Deployment {
   const { name, namespace, labels } = metadata;
   const { image, watchNamespace, port, verbose } = options;
@@ -146,6 +147,7 @@ function deploymentOf(
     ],
     ...(port === 0 ? {} : served),
     resources: { requests: { cpu: "10m", memory: "128Mi" } },
+    ...ofContainer,
     securityContext: {
       allowPrivilegeEscalation: false,
       readOnlyRootFilesystem: true,
@@ -165,7 +167,12 @@ function deploymentOf(
       selector: { matchLabels: labels },
       template: {
         metadata: { labels },
-        spec: { serviceAccountName: name, securityContext, containers: [container] },
+        spec: {
+          serviceAccountName: name,
+          securityContext,
+          containers: [container],
+          ...(volumes && { volumes }),
+        },
       },
     },
   };

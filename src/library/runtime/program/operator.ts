@@ -1,4 +1,9 @@
+import type { Container, PodSpec } from "../../kube/kinds.ts";
 import type { ControllerManager } from "../manager/controller-manager.ts";
+
+/** What the command `manifests` adds to the operator's Pod. `resources` replaces the default. */
+export type OperatorPod = Pick<Container, "env" | "envFrom" | "resources" | "volumeMounts"> &
+  Pick<PodSpec, "volumes">;
 
 /** A named set of controllers. `runOperator` runs it as a program, and `crashTest` tests it. */
 export interface Operator {
@@ -9,6 +14,8 @@ export interface Operator {
    * it returns a promise, that is awaited.
    */
   readonly setup: (manager: ControllerManager) => unknown;
+  /** Variables, volumes and resources for its Deployment. */
+  readonly pod?: OperatorPod | undefined;
 }
 
 /**
@@ -19,6 +26,10 @@ export interface Operator {
  *   manager.controller(Widget).reconcile((widget, { log }) => log.info("Seen", { size: widget.spec.size }));
  * });
  */
-export function defineOperator(name: string, setup: Operator["setup"]): Operator {
-  return { name, setup };
+export function defineOperator(
+  name: string,
+  setup: Operator["setup"],
+  options: Pick<Operator, "pod"> = {},
+): Operator {
+  return { name, setup, ...options };
 }

@@ -189,6 +189,20 @@ test("manifests has a namespace only if it is the operator's own", async () => {
   expect(await kinds("-n", "shared")).toEqual(["CustomResourceDefinition", ...rest]);
 });
 
+test("the Deployment gets the operator's variables, volumes and resources", () => {
+  const volumes = [{ name: "token", secret: { secretName: "token" } }];
+  const ofContainer = {
+    env: [{ name: "SERVICE_URL", value: "https://example.org" }],
+    volumeMounts: [{ name: "token", mountPath: "/token" }],
+    resources: { limits: { memory: "1Gi" } },
+  };
+  const operator = defineOperator("widgets", () => {}, { pod: { volumes, ...ofContainer } });
+
+  expect(manifestsOf(operator, { image: "widgets:1" }).at(-1)).toMatchObject({
+    spec: { template: { spec: { volumes, containers: [{ image: "widgets:1", ...ofContainer }] } } },
+  });
+});
+
 test("manifests passes its flags on, and limits the rights to the watched namespace", async () => {
   const { stdout } = await run([
     "manifests",

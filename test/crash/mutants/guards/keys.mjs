@@ -165,6 +165,48 @@ export const mutants = [
       ],
     ],
   ),
+  ...inFile(
+    "src/operator/daemons/keys/rotate-user-key.ts",
+    "src/operator/cluster/keys/rotation.test.ts",
+    [
+      [
+        "key-type-weakens-unasked",
+        "weaker type only with a higher generation",
+        'type === "aes256k" && cephxKeyType(key) !== "aes256k"',
+        "type !== undefined && type !== cephxKeyType(key)",
+      ],
+    ],
+  ),
+  ...inFile(
+    "src/operator/cluster/csi/first-key-type.ts",
+    "src/operator/cluster/csi/key-types.test.ts",
+    [
+      [
+        "key-type-despite-an-old-kernel",
+        "have the type aes if one node",
+        'nodes.every((node) => kernelHas(node, "aes256k"))',
+        "true",
+      ],
+      [
+        "key-type-despite-an-old-driver",
+        "the driver is old",
+        "return images.every(imageKnowsAes256k);",
+        "return true;",
+      ],
+      [
+        "key-type-despite-an-unknown-driver",
+        "a driver of an unknown version",
+        "classes.some(({ provisioner }) => !names.has(provisioner))",
+        "false",
+      ],
+      [
+        "key-type-unlike-the-other-users",
+        "gets the type of the others",
+        'keys.some(({ key }) => cephxKeyType(key) === "aes")',
+        "false",
+      ],
+    ],
+  ),
   ...inFile("src/operator/cluster/csi/decide.ts", "src/operator/cluster/keys/rotation.test.ts", [
     [
       "csi-keeps-no-earlier-user",

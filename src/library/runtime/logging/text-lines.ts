@@ -3,6 +3,8 @@ import type { LogFields } from "../../kube/logger.ts";
 
 /**
  * `2026-01-01T00:00:00.000Z info  Message name=value`, and the stacks of errors on separate lines.
+ *
+ * @example textLine("2026-01-01T00:00:00.000Z", "info", "Created", { name: "web" });
  */
 export function textLine(time: string, level: string, message: string, fields: LogFields): string {
   return `${time} ${level.padEnd(5)} ${message}${fieldsText(fields)}`;
@@ -17,6 +19,8 @@ export function textLine(time: string, level: string, message: string, fields: L
  * ```
  *
  * The second line is in bold, because it reports a change of the conditions.
+ *
+ * @example const toLine = terminalLines(process.stdout);
  */
 export function terminalLines(stream: NodeJS.WritableStream): typeof textLine {
   const styled = (style: Parameters<typeof styleText>[0], text: string) =>

@@ -32,10 +32,8 @@ export type { TlsOptions } from "./credentials/cluster-credentials.ts";
 export { ConfigurationError } from "./credentials/configuration-error.ts";
 export type {
   Affinity,
-  Container,
   EnvVar,
   PersistentVolumeClaimSpec,
-  PodSpec,
   PodTemplateSpec,
   Probe,
   ResourceRequirements,

@@ -4,6 +4,7 @@ import { isRook, type OperatorState, operatorState } from "../rules/operator.ts"
 import { groupSnapshotProblems } from "./applications/group-snapshots.ts";
 import { applicationProblems, ownClassProblems } from "./applications/problems.ts";
 import { snapshotProblems } from "./applications/snapshot-problems.ts";
+import { spaceProblems } from "./applications/space.ts";
 import { unreadyPodProblems } from "./applications/unready-pods.ts";
 import { checkTopics } from "./health-checks/table.ts";
 import type { Observed } from "./observe.ts";
@@ -349,6 +350,7 @@ export const finders: readonly Finder[] = [
     name: "applications",
     find: ({ seen }) => [
       ...applicationProblems(seen),
+      ...spaceProblems(seen),
       ...unreadyPodProblems(seen),
       ...snapshotProblems(seen),
       ...groupSnapshotProblems(seen.unlockedMembers),

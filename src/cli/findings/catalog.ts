@@ -414,6 +414,11 @@ export const catalog = {
       remedy:
         "Create the missing StorageClass, or create the PVC again with an existing StorageClass.",
     },
+    ClassForBuckets: {
+      meaning: "A PVC specifies a StorageClass that is for bucket claims, so it gets no volume.",
+      remedy:
+        "For a bucket, create an ObjectBucketClaim instead of the PVC. For a volume, create the PVC again with another StorageClass.",
+    },
     PoolMissing: {
       meaning: "The StorageClass names a pool that does not exist.",
       remedy:
@@ -586,7 +591,12 @@ export const catalog = {
     PodNotReady: {
       meaning:
         "An application's Pod is not ready, but it is not waiting for a volume. If you pass the Pod to `jackdaw status`, this is a fault, and the command shows the Pod's state and last errors. If you pass the Pod's PVC, it is a warning. Otherwise, it is a note.",
-      remedy: "Read the Pod's errors. The command does not check whether its volume is full.",
+      remedy: "Read the Pod's errors.",
+    },
+    VolumeFull: {
+      meaning:
+        "The file system in a volume is full, which is a fault, or has at most a tenth of its space free, which is a warning. The command checks this only for the Pod or PVC that you pass to it.",
+      remedy: "Delete files, or enlarge the PVC with the patch that the command prints.",
     },
     VolumeError: {
       meaning: "Kubernetes or the driver reports an error that the command does not know.",

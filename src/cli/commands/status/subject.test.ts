@@ -75,6 +75,7 @@ Attach    ok      to node2
 Plugin    ok      registered on node2
 Mount     -       not done for app-0
 Client    broken  a client on node node3 still has image images/csi-vol-1 open
+Space     -       not checked
 
 FAULT     Pod shop/app-0 cannot mount its volume, because a client on node node3
           still has image images/csi-vol-1 open, for 10 min [ImageInUse]
@@ -102,7 +103,7 @@ Manual    docs/reference/codes.md explains each code
     answer("csi watcher ls", [`${network}2:0/1234`]);
 
     expect(screen(await look(600, pod))).toMatch(
-      /^Pod shop\/app-0 has no problem.*Mount +ok +done\nClient +ok +Ceph serves node2\n$/s,
+      /^Pod shop\/app-0 has no problem.*Mount +ok +done\nClient +ok +Ceph serves node2\nSpace +- +not checked\n$/s,
     );
   });
 

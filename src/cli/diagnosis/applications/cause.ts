@@ -20,7 +20,8 @@ export type LinkName =
   | "Attach"
   | "Plugin"
   | "Mount"
-  | "Client";
+  | "Client"
+  | "Space";
 
 /** Why a claim, a Pod or a volume waits. */
 export interface Cause

@@ -14,7 +14,7 @@ import { formatWhere } from "../../findings/source.ts";
 import type { Observed } from "../observe.ts";
 import { type Cause, describe, nodeNameOf, readLog, usualSecret } from "./cause.ts";
 import { secretOf } from "./logins.ts";
-import { awaitsDriver, pathOf, patience, type Wait } from "./waits.ts";
+import { awaitsDriver, isForBuckets, pathOf, patience, type Wait } from "./waits.ts";
 
 /** Whether a pool has one of these ids. */
 export const hasId = ({ pool, pool_id }: PoolDetail, ids: readonly number[]): boolean =>
@@ -246,6 +246,18 @@ export function claimCause({ csi, applications }: Observed, wait: Wait): Cause |
       help: [help],
     };
   }
+  if (isForBuckets(csi, className))
+    return {
+      code: "ClassForBuckets",
+      link: "Class",
+      because: `StorageClass ${className} is for buckets, and gives no volumes`,
+      help: [
+        advise(
+          `for a bucket, create an ObjectBucketClaim instead (docs/s3/buckets.md). For a volume, create the PVC again with another class; this cluster has ${classesOf() || "none"}`,
+          command`kubectl get storageclass`,
+        ),
+      ],
+    };
   if (wait.driver === "")
     return {
       code: "ClassMissing",

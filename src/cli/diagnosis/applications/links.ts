@@ -2,7 +2,7 @@
 
 import type { PersistentVolume, Pod, Stored } from "../../../library/kube/index.ts";
 import { hasRegistered } from "../../../operator/csi/observe/drivers.ts";
-import { typeOf } from "../../../operator/csi/observe/volumes.ts";
+import { claimPathOf, typeOf } from "../../../operator/csi/observe/volumes.ts";
 import { named } from "../../../operator/daemons/lookups.ts";
 import { isReady } from "../../../operator/daemons/pod/pods.ts";
 import { sayObjects } from "../../../operator/text.ts";
@@ -12,6 +12,7 @@ import { fitsNoNode, sayAffinity } from "../volume-affinity.ts";
 import { becauseOn, type LinkName, nodeNameOf, parametersOf } from "./cause.ts";
 import { isOn, rootOf } from "./ceph-clients.ts";
 import { causeOf } from "./problems.ts";
+import { fillOf, saySpace } from "./space.ts";
 import { isUnwell } from "./unready-pods.ts";
 import { attachedTo, isDue, isMounting, pathOf, type Stage, usesClaim, volumeOf } from "./waits.ts";
 
@@ -171,7 +172,15 @@ function podLinks(
       ? ok("Mount", "done")
       : open("Mount", `not done for ${sayObjects(waiting)}`),
     clientLink(seen, volume),
+    spaceLink(seen, volume),
   ];
+}
+
+function spaceLink({ applications }: Observed, volume: Stored<PersistentVolume>): Link {
+  const space = applications.space.get(claimPathOf(volume));
+  if (space === undefined) return open("Space", "not checked");
+  if ("failure" in space) return open("Space", `not checked: ${space.failure}`);
+  return (fillOf(space.value) === "full" ? broken : ok)("Space", saySpace(space.value));
 }
 
 function clientLink(

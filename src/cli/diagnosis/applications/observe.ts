@@ -50,6 +50,7 @@ import { blockedClients, nodesWithoutSession, rootOf } from "./ceph-clients.ts";
 import { hangs, withDriverErrors } from "./driver-logs.ts";
 import { type Login, loginIn, secretFor, secretOf } from "./logins.ts";
 import { refusalOfClaim } from "./refused-claims.ts";
+import { observeSpace, type Space } from "./space.ts";
 import {
   attachedTo,
   claimWaits,
@@ -105,6 +106,8 @@ export interface Applications {
   /** By the name of a file system. */
   readonly mounts: ReadonlyMap<string, readonly FsMount[]>;
   readonly gone: readonly GoneVolumes[];
+  /** By the path of a mounted claim of the subject. */
+  readonly space: ReadonlyMap<string, Fact<Space>>;
   /** By the path of a claim that the subject lacks, why its StatefulSet cannot create it. */
   readonly refusals: ReadonlyMap<string, Fact<string | undefined>>;
 }
@@ -147,7 +150,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
     volume && failures.some(({ message }) => inUsePattern.test(message)) ? volume : [],
   );
   const shared = asked ?? volumesOfSuspects(around, osdMap);
-  const [watchers, mounts, daemonSets, logins, policies] = await Promise.all([
+  const [watchers, mounts, daemonSets, logins, policies, space] = await Promise.all([
     answersFor(
       ceph ? (asked ?? inUse).map(({ metadata }) => metadata.name) : [],
       (name) => ceph && watchersOf(ceph, csi, name),
@@ -156,6 +159,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
     daemonSetsOf(look, around, waits),
     loginsOf(look, ceph, csi.ownClasses, waits),
     policiesOf(look, around, waits),
+    observeSpace(look, (asked ?? []).map(claimPathOf), subject?.pods ?? []),
   ]);
   const cutOff = shared.flatMap((volume) => {
     const sessions = mounts.get(volume.spec?.csi?.volumeAttributes?.["fsName"] ?? "");
@@ -192,6 +196,7 @@ export async function observeApplications(look: Look, around: Around): Promise<A
     watchers,
     watchingPods,
     mounts,
+    space,
     gone: ceph ? await observeGoneVolumes(ceph, asked ?? csi.volumes, { osdMap, fsMap }) : [],
     refusals: await refusalsOf(look, csi, subject?.claims ?? []),
   };

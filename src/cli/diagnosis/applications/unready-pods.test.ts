@@ -29,7 +29,7 @@ test("a named Pod that crashes is a fault with its error, and with what was not 
       severity: "fault",
       summary: "Pod shop/db-0 is crash-looping",
       evidence: [`container main of Pod db-0 logs: ${full}`],
-      effects: [expect.stringContaining("free space")],
+      effects: [expect.stringContaining("the files in its volumes")],
     },
   ]);
   expect(status.subject?.claims[0]?.links.find(({ name }) => name === "Pod")?.state).toBe("open");

@@ -67,7 +67,7 @@ function namedPodProblem(seen: Observed, pod: Stored<Pod>, claims: readonly stri
     summary: `Pod ${pathOf(pod)} ${trouble?.what ?? "is not ready"}`,
     detail: trouble?.detail && shorten(trouble.detail),
     evidence: tied.map((volume) => sayAffinity(seen, volume)),
-    effects: ["Not checked: the free space and the files in its volumes"],
+    effects: ["Not checked: the files in its volumes"],
     help: [
       advise(
         `${hintFor(seen, tied)}; see its events`,

@@ -122,6 +122,10 @@ export const isForOneNode = ({ spec }: PersistentVolume): boolean =>
 /** Only the name of a class that does not exist tells whether it was meant for Ceph. */
 export const isNamedForCeph = (className: string): boolean => /ceph|rook|rbd/.test(className);
 
+/** Whether the StorageClass with this name is for bucket claims, and so gives a PVC no volume. */
+export const isForBuckets = (csi: CsiObjects, className: string | undefined): boolean =>
+  named(known(csi.classes) ?? [], className).some((each) => isBucketProvisioner(each.provisioner));
+
 /**
  * The claims that are Pending, Lost, being enlarged or being deleted. With `isAsked`, also one
  * whose StorageClass is nobody's.
@@ -144,7 +148,8 @@ export function claimWaits(
     const isMeant = spec?.storageClassName === undefined ? hasOnlyCeph : isNamedForCeph(className);
     const lacksClass =
       !spec?.volumeName && named(classes, className).length === 0 && (isAsked || isMeant);
-    if (driver === "" && !(lacksClass && classes.length > 0)) return [];
+    const hasBucketClass = status?.phase !== "Bound" && isForBuckets(csi, className);
+    if (driver === "" && !hasBucketClass && !(lacksClass && classes.length > 0)) return [];
     const wait = {
       object: claim,
       claim,

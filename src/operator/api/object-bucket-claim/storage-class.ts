@@ -5,6 +5,7 @@ export interface StorageClass extends KubeObject {
   provisioner: string;
   reclaimPolicy?: string;
   volumeBindingMode?: string;
+  allowVolumeExpansion?: boolean;
   mountOptions?: string[];
   parameters?: Record<string, string>;
 }

@@ -5,7 +5,7 @@ import { layOut } from "../../operator/capacity/layout.ts";
 import type { RoomFacts } from "../../operator/capacity/observe.ts";
 import { estimateRoom, tightestPool } from "../../operator/capacity/room.ts";
 import { compareCephVersions, parseCephVersion } from "../../operator/ceph/ceph-version.ts";
-import type { CephStatus } from "../../operator/ceph/commands/cluster.ts";
+import { type CephStatus, listedGateways } from "../../operator/ceph/commands/cluster.ts";
 import { classesOf, hasRegistered } from "../../operator/csi/observe/drivers.ts";
 import { presenceOf } from "../../operator/daemons/daemon-state.ts";
 import { sayLabel } from "../../operator/daemons/image/daemon-images.ts";
@@ -135,7 +135,9 @@ export function daemonFigures(seen: Observed): Pick<Figures, "daemons" | "versio
   // a daemon may run and still not serve
   const serving: Readonly<Record<string, number | undefined>> = {
     mon: status?.quorum.length,
+    mgr: status && Number(status.mgrmap.available) + status.mgrmap.num_standbys,
     osd: status?.osdmap.num_up_osds,
+    rgw: status && listedGateways(status)?.length,
   };
   const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel];
   const versions = [...new Set(deployments.flatMap((each) => labelOf(each) ?? []))]

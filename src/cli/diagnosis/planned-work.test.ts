@@ -207,6 +207,22 @@ describe("a drain", () => {
     });
   });
 
+  test("names the only RGW if no other node can take it", async () => {
+    const { kube, drain, after } = await plannedScene();
+    const [rgw] = await kube.list(Pod, { labels: { app: "rook-ceph-rgw" } });
+    const home = rgw?.spec?.nodeName ?? "";
+    const taints = [{ key: "dedicated", effect: "NoSchedule" }];
+    for (const name of Object.keys(oneDiskEach).filter((each) => each !== home))
+      await kube.mergePatch(Node, { name }, { spec: { taints } });
+
+    drain(home);
+
+    const [problem] = (await after(60)).problems;
+    expect(problem).toMatchObject({ severity: "outage", code: "NodeInMaintenance" });
+    expect(problem?.evidence.join("\n")).toMatch(/no other node can take rgw my-store: .*taint/);
+    expect(problem?.remedy.at(-1)?.text).toBe("or let another node take rgw my-store");
+  });
+
   test("of a second node by force, which ends the quorum, is an outage", async () => {
     const { kube, cordon, world, look } = await drained();
     await cordon("node3", true);

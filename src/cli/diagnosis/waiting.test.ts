@@ -13,13 +13,14 @@ import {
 } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { createTestWorld } from "../../../test/support/test-world.ts";
-import { Lease } from "../../library/kube/index.ts";
+import { Lease, Pod } from "../../library/kube/index.ts";
 import { typedStore } from "../../library/simkube/index.ts";
 import { CephCluster } from "../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { CephObjectStore } from "../../operator/api/ceph-object-store/ceph-object-store.ts";
 import { CephError } from "../../operator/ceph/ceph-error.ts";
 import type { CephStatus } from "../../operator/ceph/commands/cluster.ts";
+import type { OsdMap } from "../../operator/ceph/commands/osd.ts";
 import { makeNamespace } from "../../simceph/sim-cluster.ts";
 import { observe } from "./observe.ts";
 
@@ -48,7 +49,7 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
   async function withoutMon(quorumSeconds: number, leaseSeconds: number | undefined) {
     const scene = await statusScene();
     const { world, kube } = scene;
-    await world.clock.advance(200_000);
+    await world.clock.advance(400_000);
     world.ceph.surround(async ({ prefix }, run) => {
       const answer = (await run()) as CephStatus;
       const quorum = { quorum: [0, 1], quorum_names: ["a", "b"], quorum_age: quorumSeconds };
@@ -113,6 +114,41 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
   });
 
   test.each([
+    ["after", 5, "fault"],
+    ["before", 14, "progress"],
+  ])(
+    "with the OSDs of its node, which renewed its Lease %s that",
+    async (_when, lease, severity) => {
+      const { world, kube, look } = await withoutMon(10, lease);
+      const [mon] = await kube.list(Pod, { labels: { mon: "c" } });
+      const osds = await kube.list(Pod, { labels: { app: "rook-ceph-osd" } });
+      const ids = osds
+        .filter(({ spec }) => spec?.nodeName === mon?.spec?.nodeName)
+        .map(({ metadata }) => Number(metadata.labels?.["ceph-osd-id"]));
+      const leftAt = world.clock.now() - 10_000;
+      world.ceph.surround(async ({ prefix }, run) => {
+        const answer = (await run()) as CephStatus & OsdMap;
+        if (prefix === "status") return { ...answer, osdmap: { ...answer.osdmap, num_up_osds: 4 } };
+        if (prefix !== "osd dump") return answer;
+        const down = { up: 0, down_at: answer.epoch };
+        return {
+          ...answer,
+          modified: new Date(leftAt).toISOString().replace("Z", "000+0000"),
+          osds: answer.osds?.map((each) => (ids.includes(each.osd) ? { ...each, ...down } : each)),
+        };
+      });
+
+      expect(problemsOf(await look())).toMatchObject([
+        {
+          severity,
+          summary: expect.stringContaining("1 mon and 2 OSDs"),
+          since: severity === "fault" ? new Date(leftAt).toISOString() : undefined,
+        },
+      ]);
+    },
+  );
+
+  test.each([
     [20, 5, "progress"],
     [100, 5, "fault"],
     [100, undefined, "fault"],
@@ -122,6 +158,18 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
 
     expect(problemsOf(await look())).toMatchObject([{ severity, code: "DaemonNotInCeph" }]);
   });
+});
+
+test("the header counts only the mgrs and RGWs that Ceph has", async () => {
+  const { world, look } = await statusScene();
+  expect(screen(await look())).toMatch(/mgr 2\/2.* rgw 1\/1/);
+  world.ceph.surround(async ({ prefix }, run) => {
+    const answer = (await run()) as CephStatus;
+    const mgrmap = { ...answer.mgrmap, num_standbys: 0 };
+    return prefix === "status" ? { ...answer, mgrmap, servicemap: { services: {} } } : answer;
+  });
+
+  expect(screen(await look())).toMatch(/mgr 1\/2.* rgw 0\/1/);
 });
 
 test("the remedy of stalled work begins with that of its effect", async () => {

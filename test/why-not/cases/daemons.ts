@@ -282,7 +282,7 @@ export const daemonCases: readonly WhyNotCase[] = [
     cause: "an OSD that the flag noup keeps down",
     reason: "StartingOSDs",
     message:
-      "Starting OSDs: 2 of 3 up; <osd> on node2 runs but is not up (since <start>); the flag noup keeps it down: ceph osd unset noup",
+      "Starting OSDs: 2 of 3 up; <osd> on node2 runs but is not up; the flag noup keeps it down: ceph osd unset noup",
     plant: (world) => {
       void world.sim.ceph.admin().command({ prefix: "osd set", key: "noup" });
       for (const pod of podsOf(world, osdOf)) world.user.remove(Pod, pod);

@@ -1,6 +1,6 @@
 // A drain that goes as planned.
 
-import { timeOfDay } from "../../../operator/daemons/pod/pods.ts";
+import { boundTo, timeOfDay } from "../../../operator/daemons/pod/pods.ts";
 import { advise, command } from "../../../operator/daemons/trouble/advice.ts";
 import { nodeTrouble } from "../../../operator/daemons/trouble/node-trouble.ts";
 import { plural, sayAre, sayObjects } from "../../../operator/text.ts";
@@ -25,6 +25,13 @@ export function maintenanceProblems(seen: Observed, daemons: readonly Away[]): P
   const { severity, claims } = harmOf(seen, daemons);
   const uncordon = names.map((name) => command`kubectl uncordon ${name}`);
   const boot = off.length === 0 ? "" : `bring ${sayObjects(off)} back up, and `;
+  const homeless = daemons.filter(
+    ({ deployment, trouble }) =>
+      boundTo(deployment) === undefined && trouble?.code === "unschedulable",
+  );
+  const rgws = homeless.filter(({ type }) => type.type === "rgw").map(({ name }) => name);
+  const orMakeRoom =
+    rgws.length === 0 ? [] : [advise(`or let another node take ${sayObjects(rgws)}`)];
   return [
     {
       severity: severity === "outage" ? severity : "progress",
@@ -32,13 +39,16 @@ export function maintenanceProblems(seen: Observed, daemons: readonly Away[]): P
       summary: `${plural(names.length, "Node")} ${sayAre(names)} cordoned for maintenance`,
       detail: off.length === 0 ? limit : `${sayAre(off)} not ready, as during a reboot; ${limit}`,
       since,
+      evidence: homeless.map(
+        ({ name, trouble }) => `no other node can take ${name}: ${trouble?.detail}`,
+      ),
       help: [advise("stop no other node; when the maintenance is over", ...uncordon)],
       effects: [`${sayAre(daemons.map(({ name }) => name))} down`],
       claims,
       ifHarmful: {
         detail:
           "clients need the evicted daemons: a pool serves only with min_size replicas, the mons with a majority, and an object store with an RGW",
-        help: [advise(`${boot}end the maintenance now`, ...uncordon)],
+        help: [advise(`${boot}end the maintenance now`, ...uncordon), ...orMakeRoom],
       },
       explains: [...typesOf(daemons), ...names.map((name): Topic => `node ${name}`)],
       follows: ["recovery"],

@@ -218,13 +218,15 @@ function hasSlowRequests({ ceph }: Observed): boolean {
  * 2. A node that does not renew its Lease is probably lost, and Kubernetes will say so.
  * 3. If its node is alive and requests hang, waiting does not help. A broken network keeps changing
  *    the quorum and the OSD map, so their age says nothing then.
- * 4. Otherwise it is a fault once Kubernetes would have noticed a lost node.
+ * 4. Neither does it help if Ceph misses other daemons of its node too, which has renewed its Lease
+ *    since then. Daemons do not fail together, but their network does.
+ * 5. Otherwise it is a fault once Kubernetes would have noticed a lost node.
  */
 function judgeAbsence(
   seen: Observed,
   around: Surroundings,
   daemon: Mentioned,
-  since: number,
+  { since, missed }: { readonly since: number; readonly missed: readonly Mentioned[] },
 ): { readonly reasonToWait: string } | { readonly ruledOut: string } {
   const { now, network } = seen;
   const pod = podOf(around, daemon);
@@ -239,7 +241,9 @@ function judgeAbsence(
   const isAlive = renewed !== undefined && now - renewed <= renewalMs;
   const isSilent = renewed !== undefined && !isAlive;
   const isOverdue = now - since >= (isSilent ? lostMs : noticeMs);
-  if (!isOverdue && !(isAlive && hasSlowRequests(seen)))
+  const isCutOff =
+    isAlive && renewed > since && missed.filter((each) => nodeOf(around, each) === node).length > 1;
+  if (!isOverdue && !isCutOff && !(isAlive && hasSlowRequests(seen)))
     return {
       reasonToWait: isAlive ? "Ceph has only just lost it, and it may join again" : mayBeLost,
     };
@@ -309,7 +313,13 @@ export function lostInCeph(
   // what other daemons do gives an OSD no new time
   const sinceOf = ({ type, id }: Mentioned) =>
     (type === "osd" ? around.downSince?.get(id) : undefined) ?? since;
-  const verdicts = daemons.map((daemon) => judgeAbsence(seen, around, daemon, sinceOf(daemon)));
+  const verdicts = daemons.map((daemon) =>
+    judgeAbsence(seen, around, daemon, { since: sinceOf(daemon), missed: daemons }),
+  );
+  // only the OSD map tells when a daemon has left: each later election renews the quorum's age
+  const leftAt = daemons.flatMap(({ type, id }) =>
+    type === "osd" ? (around.downSince?.get(id) ?? []) : [],
+  );
   const ruledOut = verdicts.find((each) => "ruledOut" in each)?.ruledOut;
   // without the maps, only the counts show that a daemon is missing
   const lasts = daemons.length === 0 ? seen.now - since >= lostMs : ruledOut !== undefined;
@@ -327,6 +337,7 @@ export function lostInCeph(
       code: "DaemonNotInCeph",
       summary: `Ceph misses ${which} that Kubernetes reports as ready${sayNode(around, daemons)}`,
       detail: ruledOut,
+      since: lasts && leftAt.length > 0 ? Math.min(...leftAt) : undefined,
       evidence: formatPlaces(around, daemons),
       help: [help],
       explains: types,

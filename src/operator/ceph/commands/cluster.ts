@@ -54,17 +54,20 @@ interface ListedService {
   readonly metadata?: { readonly id?: string };
 }
 
+type WithServices = Pick<CephStatus, "servicemap">;
+
+/** The RGWs that Ceph lists, one for each process; undefined if it does not say. */
+export function listedGateways({ servicemap }: WithServices): ListedService[] | undefined {
+  if (servicemap?.services === undefined) return undefined;
+  const entries = Object.values(servicemap.services.rgw?.daemons ?? {});
+  return entries.filter((entry) => typeof entry !== "string");
+}
+
 /** Whether Ceph lists an RGW of this user, such as `client.rgw.store.a`; true if it does not say. */
-export function mayListGateway(
-  { servicemap }: Pick<CephStatus, "servicemap">,
-  user: string,
-): boolean {
-  if (servicemap?.services === undefined) return true;
-  return Object.values(servicemap.services.rgw?.daemons ?? {}).some((daemon) => {
-    if (typeof daemon === "string") return false;
-    const id = daemon.metadata?.id;
-    return id === undefined || `client.rgw.${id}` === user;
-  });
+export function mayListGateway(status: WithServices, user: string): boolean {
+  const mayBeOfUser = ({ metadata }: ListedService) =>
+    metadata?.id === undefined || `client.rgw.${metadata.id}` === user;
+  return listedGateways(status)?.some(mayBeOfUser) ?? true;
 }
 
 /**

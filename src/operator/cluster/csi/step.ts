@@ -77,7 +77,7 @@ export async function ensureCsi(
   if (typeof users === "string")
     return {
       outcome: waiting(
-        "ConfiguringCeph",
+        "CreatingCSIKeys",
         explainCsi({ type: "keyTypeRefused", words: users }),
         recheck.change,
       ),

@@ -126,9 +126,13 @@ export const clusterReasons = {
     severity: "fault",
     isInSpec: true,
     meaning:
-      "Ceph's configuration is not complete. One of these is the cause: Ceph refuses a value in `cephConfig`, a Secret in `cephConfigFromSecret` is missing, or the mons cannot create keys for the CSI drivers yet. If the affected option is in the section `global` or `osd`, the operator creates no OSD until you fix that option",
-    helps:
-      "correct the value, or create the Secret, that the message names. If only the keys of the CSI drivers are missing, wait a few seconds",
+      "Ceph's configuration is not complete. Either Ceph refuses a value in `cephConfig`, or a Secret in `cephConfigFromSecret` is missing. If the affected option is in the section `global` or `osd`, the operator creates no OSD until you fix that option",
+    helps: "correct the value, or create the Secret, that the message names",
+  },
+  CreatingCSIKeys: {
+    meaning:
+      "the operator has allowed the type of key that the CSI drivers need, and the mons do not create such keys yet",
+    helps: "wait a few seconds",
   },
   StartingMgrs: {
     meaning:

@@ -345,7 +345,7 @@ test("aes stays allowed for the first CSI users, although Ceph refuses to create
     await world.kube.create(CustomResourceDefinition, definition);
   await world.reconcile(cluster);
   expect(await message(world)).toContain("insecure key type not allowed");
-  expect(await world.condition("Progressing")).toMatchObject({ reason: "ConfiguringCeph" });
+  expect(await world.condition("Progressing")).toMatchObject({ reason: "CreatingCSIKeys" });
   expect(allowed(world)).toBe("aes,aes256k");
   end();
   await world.settle();

@@ -44,7 +44,8 @@ export function osdTrouble(
     return undefined;
   return {
     what: "runs but is not up",
-    since: readySince(pod),
+    // the Pod stays ready when Ceph marks its OSD down, so its times do not say since when
+    since: undefined,
     help: flags.includes("noup")
       ? "the flag noup keeps it down: ceph osd unset noup"
       : `check that it can reach the mons: kubectl logs -n ${namespaceOf(pod)} ${pod.metadata.name}`,

@@ -220,7 +220,7 @@ describe("a drain", () => {
     const [problem] = (await after(60)).problems;
     expect(problem).toMatchObject({ severity: "outage", code: "NodeInMaintenance" });
     expect(problem?.evidence.join("\n")).toMatch(/no other node can take rgw my-store: .*taint/);
-    expect(problem?.remedy.at(-1)?.text).toBe("or let another node take rgw my-store");
+    expect(problem?.remedy.at(-1)?.text).toMatch(/let another node take rgw my-store$/);
   });
 
   test("of a second node by force, which ends the quorum, is an outage", async () => {

@@ -1,19 +1,26 @@
 import { describe, expect, test } from "@jest/globals";
 import { applicationScene } from "../../../../test/support/application-scene.ts";
 import { screen } from "../../../../test/support/status-scene.ts";
-import { KubeError } from "../../../library/kube/index.ts";
+import { KubeError, PersistentVolumeClaim } from "../../../library/kube/index.ts";
 import { StorageClass } from "../../../operator/api/object-bucket-claim/storage-class.ts";
 
 const subject = { kind: "Pod", namespace: "shop", name: "app-0" } as const;
 const mib = 2 ** 20;
 
 /** The status of a running Pod, whose kubelet gives this answer. */
-async function statusWith(answer: object | Error, allowVolumeExpansion = true) {
+async function statusWith(answer: object | Error, allowVolumeExpansion = true, claimStatus = {}) {
   const { kube, addPod, attach, look } = await applicationScene();
   await kube.mergePatch(StorageClass, { name: "block" }, { allowVolumeExpansion });
+  const claim = { namespace: "shop", name: "db" };
+  await kube.mergePatch(
+    PersistentVolumeClaim,
+    claim,
+    { status: claimStatus },
+    { subresource: "status" },
+  );
   await addPod("app-0", "db", { phase: "Running" });
   await attach("node2", "db");
-  const volume = [{ pvcRef: { namespace: "shop", name: "db" }, ...answer }];
+  const volume = [{ pvcRef: claim, ...answer }];
   const read = async (path: string) => {
     if (path !== "/api/v1/nodes/node2/proxy/stats/summary") return "";
     if (answer instanceof Error) throw answer;
@@ -55,6 +62,24 @@ describe("the status of a Pod", () => {
   });
 
   test.each([
+    [
+      "its file system has yet to grow",
+      {},
+      { conditions: [{ type: "FileSystemResizePending", status: "True" }] },
+    ],
+    ["the figures are older than the PVC's last change", { time: "1999-01-01T00:00:00Z" }, {}],
+  ])(
+    "still reports a full volume, but offers no further patch, if %s",
+    async (_why, stats, claim) => {
+      const status = await statusWith({ ...using(920, 0), ...stats }, true, claim);
+
+      expect(status.state).toBe("fault");
+      expect(screen(status)).not.toContain("patch pvc");
+    },
+  );
+
+  test.each([
+    [new KubeError("unauthorized", "the kubelet refuses"), "the kubelet refuses"],
     [new KubeError("forbidden", "no access to node2"), "no access to node2"],
     [{ capacityBytes: 1000 * mib }, "the kubelet reports no use"],
   ])("says that the space was not checked: %s", async (answer, why) => {

@@ -2,29 +2,35 @@
 // that, because a file system keeps its own account of its blocks.
 
 import {
+  isKubeError,
   type PersistentVolumeClaim,
   type Pod,
   parseQuantity,
   type Stored,
 } from "../../../library/kube/index.ts";
 import { named } from "../../../operator/daemons/lookups.ts";
+import { timeOf } from "../../../operator/daemons/pod/pods.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
-import { type Fact, known, see } from "../../cluster/fact.ts";
+import { parseJson } from "../../../operator/text.ts";
+import { type Fact, failureOf, known } from "../../cluster/fact.ts";
 import type { Look } from "../../cluster/look.ts";
 import { saySize } from "../../frame/terminal.ts";
 import type { Observed } from "../observe.ts";
 import type { Problem } from "../problem.ts";
-import { isMounting, pathOf, usesClaim } from "./waits.ts";
+import { changedAt, isMounting, pathOf, usesClaim } from "./waits.ts";
 
 /** The use of a file system, in bytes. `free` leaves out the blocks that are reserved for root. */
 export interface Space {
   readonly used: number;
   readonly free: number;
   readonly isOutOfInodes: boolean;
+  /** When the kubelet has measured that, in milliseconds since 1970. */
+  readonly measuredAt: number | undefined;
 }
 
 interface VolumeStats {
   readonly pvcRef?: { readonly namespace: string; readonly name: string };
+  readonly time?: string;
   readonly usedBytes?: number;
   readonly availableBytes?: number;
   readonly inodes?: number;
@@ -37,8 +43,8 @@ interface Summary {
 }
 
 /**
- * The space of each claim that one of the Pods has mounted, by the claim's path. It asks each node
- * once. A failure leaves no gap, since most users may not read a kubelet's statistics.
+ * The space of each claim that one of the Pods has mounted, by the claim's path. A failure leaves no
+ * gap, since most users may not read a kubelet's statistics.
  */
 export async function observeSpace(
   { reader }: Pick<Look, "reader">,
@@ -46,30 +52,33 @@ export async function observeSpace(
   pods: readonly Pod[],
 ): Promise<Map<string, Fact<Space>>> {
   const spaces = new Map<string, Fact<Space>>();
-  if (reader === undefined) return spaces;
-  const summaries = new Map<string, Promise<Fact<string>>>();
-  const ask = (node: string) =>
-    see(reader.read(`/api/v1/nodes/${node}/proxy/stats/summary`, `read the statistics of ${node}`));
-
   const note = async (path: string) => {
     const user = pods.find((pod) => usesClaim(pod, path) && pod.spec?.nodeName && !isMounting(pod));
     const node = user?.spec?.nodeName;
-    if (node === undefined) return;
-    const summary = await summaries.getOrInsertComputed(node, ask);
-    spaces.set(path, "value" in summary ? spaceIn(JSON.parse(summary.value), path) : summary);
+    if (reader === undefined || node === undefined) return;
+    try {
+      const url = `/api/v1/nodes/${node}/proxy/stats/summary`;
+      const summary = await reader.read(url, `read the statistics of ${node}`);
+      spaces.set(path, spaceIn(parseJson(summary) as Summary | undefined, path));
+    } catch (error) {
+      // also if it is unauthorized, because that may be the kubelet's answer to the API server
+      if (!isKubeError(error)) throw error;
+      spaces.set(path, failureOf(error));
+    }
   };
   await Promise.all(claims.map(note));
   return spaces;
 }
 
-function spaceIn({ pods = [] }: Summary, path: string): Fact<Space> {
-  const stats = pods
-    .flatMap(({ volume = [] }) => volume)
+function spaceIn(summary: Summary | undefined, path: string): Fact<Space> {
+  const stats = summary?.pods
+    ?.flatMap(({ volume = [] }) => volume)
     .find(({ pvcRef }) => `${pvcRef?.namespace}/${pvcRef?.name}` === path);
   const { usedBytes: used = 0, availableBytes: free = 0, inodes = 0, inodesFree } = stats ?? {};
   // a block volume has only a capacity
   if (used + free === 0) return { failure: "the kubelet reports no use of this volume" };
-  return { value: { used, free, isOutOfInodes: inodes > 0 && inodesFree === 0 } };
+  const isOutOfInodes = inodes > 0 && inodesFree === 0;
+  return { value: { used, free, isOutOfInodes, measuredAt: timeOf(stats?.time) } };
 }
 
 const gib = 2 ** 30;
@@ -87,25 +96,22 @@ export function saySpace({ used, free, isOutOfInodes }: Space): string {
   return `${percent}% used, ${saySize(free)} free${isOutOfInodes ? ", but no inode is free" : ""}`;
 }
 
-/** The subject's volumes that are full or nearly full, unless they are being enlarged. */
-export function spaceProblems({ csi, applications }: Observed): Problem[] {
+/** The subject's volumes that are full or nearly full. */
+export function spaceProblems(seen: Observed): Problem[] {
   const problems: Problem[] = [];
-  for (const [path, fact] of applications.space) {
+  for (const [path, fact] of seen.applications.space) {
     const space = known(fact);
-    const claim = csi.claims.find((each) => pathOf(each) === path);
-    const isGrowing = applications.waits.some(
-      ({ claimPath, stage }) => claimPath === path && stage === "resize",
-    );
-    if (space === undefined || claim === undefined || isGrowing) continue;
+    const claim = seen.csi.claims.find((each) => pathOf(each) === path);
+    if (space === undefined || claim === undefined) continue;
     const fill = fillOf(space);
-    if (fill === "ok") continue;
+    const isReadOnly = claim.spec?.accessModes?.every((mode) => mode === "ReadOnlyMany");
+    if (fill === "ok" || isReadOnly) continue;
 
-    const [storageClass] = named(csi.ownClasses, claim.spec?.storageClassName);
     problems.push({
       severity: fill === "full" ? "fault" : "warning",
       code: "VolumeFull",
       summary: `PVC ${path} is ${fill === "full" ? "full" : "nearly full"}: ${saySpace(space)}`,
-      help: [helpToEnlarge(claim, storageClass?.allowVolumeExpansion === true)],
+      help: [helpWithSpace(seen, claim, space)],
       claims: [path],
       isOfTenant: true,
     });
@@ -113,19 +119,35 @@ export function spaceProblems({ csi, applications }: Observed): Problem[] {
   return problems;
 }
 
-function helpToEnlarge(claim: Stored<PersistentVolumeClaim>, mayGrow: boolean): Advice {
-  const { namespace, name } = claim.metadata;
-  const className = claim.spec?.storageClassName ?? "";
-  if (!mayGrow)
+/** A PVC never shrinks, so there is no patch while an earlier one may not have had its effect. */
+function helpWithSpace(
+  { csi, applications }: Observed,
+  claim: Stored<PersistentVolumeClaim>,
+  { measuredAt = Infinity }: Space,
+): Advice {
+  const { metadata, spec, status } = claim;
+  const isGrowing =
+    applications.waits.some(
+      (wait) => wait.claimPath === pathOf(claim) && wait.stage === "resize",
+    ) || status?.conditions?.some(({ type }) => type === "FileSystemResizePending");
+  if (isGrowing) return advise("delete files, or wait until the PVC has been enlarged");
+  if (measuredAt < changedAt(claim))
+    return advise("the PVC has changed since the kubelet measured this; ask again in two minutes");
+
+  const [storageClass] = named(csi.ownClasses, spec?.storageClassName);
+  if (storageClass === undefined) return advise("delete files");
+  if (storageClass.allowVolumeExpansion !== true)
     return advise(
       "delete files; the PVC can grow only if its StorageClass has allowVolumeExpansion. To see the class",
-      command`kubectl get storageclass ${className} -o yaml`,
+      command`kubectl get storageclass ${storageClass.metadata.name} -o yaml`,
     );
-  const bytes = parseQuantity(String(claim.spec?.resources?.requests?.["storage"])) ?? 0;
+
+  const sizes = [spec?.resources?.requests?.["storage"], status?.capacity?.["storage"]];
+  const bytes = Math.max(...sizes.map((size) => parseQuantity(String(size)) ?? 0));
   const storage = `${Math.ceil((bytes * 1.5) / gib)}Gi`;
   const patch = JSON.stringify({ spec: { resources: { requests: { storage } } } });
   return advise(
     `delete files, or enlarge the PVC, for example to ${storage}; it cannot shrink again`,
-    command`kubectl -n ${namespace} patch pvc ${name} --type=merge -p ${patch}`,
+    command`kubectl -n ${metadata.namespace} patch pvc ${metadata.name} --type=merge -p ${patch}`,
   );
 }

@@ -223,7 +223,8 @@ function dueSince(
     : Date.parse(claim.metadata.creationTimestamp);
 }
 
-function changedAt({ metadata }: Stored<PersistentVolumeClaim>): number {
+/** When a claim was last written, in milliseconds since 1970. */
+export function changedAt({ metadata }: Stored<PersistentVolumeClaim>): number {
   return Math.max(
     Date.parse(metadata.creationTimestamp),
     ...(metadata.managedFields ?? []).map(({ time }) => timeOf(time) ?? 0),

@@ -31,7 +31,9 @@ export function maintenanceProblems(seen: Observed, daemons: readonly Away[]): P
   );
   const rgws = homeless.filter(({ type }) => type.type === "rgw").map(({ name }) => name);
   const orMakeRoom =
-    rgws.length === 0 ? [] : [advise(`or let another node take ${sayObjects(rgws)}`)];
+    rgws.length === 0
+      ? []
+      : [advise(`if only S3 is down, you can instead let another node take ${sayObjects(rgws)}`)];
   return [
     {
       severity: severity === "outage" ? severity : "progress",

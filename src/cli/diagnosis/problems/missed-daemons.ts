@@ -15,7 +15,7 @@ import { parseStamp } from "../../../operator/ceph/stamp.ts";
 import { apps, osdOfDeployment } from "../../../operator/cluster/for-commands.ts";
 import { availabilitySince } from "../../../operator/daemons/daemon-state.ts";
 import { labelled, named as withName } from "../../../operator/daemons/lookups.ts";
-import { boundTo, runningSince, timeOf } from "../../../operator/daemons/pod/pods.ts";
+import { boundTo, isReady, runningSince, timeOf } from "../../../operator/daemons/pod/pods.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
 import { counted, sayAre, sayObjects } from "../../../operator/text.ts";
 import { helpRank } from "../health-checks/cephfs-rows.ts";
@@ -210,6 +210,16 @@ function hasSlowRequests({ ceph }: Observed): boolean {
   );
 }
 
+/** Whether a daemon has started so recently that it may still be on its way into Ceph. */
+function isJoining({ now }: Observed, around: Surroundings, daemon: Mentioned): boolean {
+  const pod = podOf(around, daemon);
+  const started = Math.max(
+    availabilitySince(deploymentOf(around, daemon)) ?? 0,
+    (pod && runningSince(pod)) ?? 0,
+  );
+  return now - started < (daemon.type === "mon" ? monStartMs : lostMs);
+}
+
 /**
  * Why it is worth waiting for a daemon that Ceph has missed at least `since` then, or else what
  * cannot be the cause. In this order:
@@ -230,19 +240,19 @@ function judgeAbsence(
 ): { readonly reasonToWait: string } | { readonly ruledOut: string } {
   const { now, network } = seen;
   const pod = podOf(around, daemon);
-  const started = Math.max(
-    availabilitySince(deploymentOf(around, daemon)) ?? 0,
-    (pod && runningSince(pod)) ?? 0,
-  );
-  if (now - started < (daemon.type === "mon" ? monStartMs : lostMs))
+  if (isJoining(seen, around, daemon))
     return { reasonToWait: `${nameOf(daemon)} has just started, and needs time to join` };
   const node = pod?.spec?.nodeName ?? boundTo(deploymentOf(around, daemon));
   const renewed = timeOf(withName(network.leases, node)[0]?.spec?.renewTime);
   const isAlive = renewed !== undefined && now - renewed <= renewalMs;
   const isSilent = renewed !== undefined && !isAlive;
   const isOverdue = now - since >= (isSilent ? lostMs : noticeMs);
-  const isCutOff =
-    isAlive && renewed > since && missed.filter((each) => nodeOf(around, each) === node).length > 1;
+  const ofSameNode = missed.filter((each) => {
+    const own = podOf(around, each);
+    const isServing = own !== undefined && isReady(own) && !isJoining(seen, around, each);
+    return isServing && own.spec?.nodeName === node;
+  });
+  const isCutOff = isAlive && renewed > since && ofSameNode.length > 1;
   if (!isOverdue && !isCutOff && !(isAlive && hasSlowRequests(seen)))
     return {
       reasonToWait: isAlive ? "Ceph has only just lost it, and it may join again" : mayBeLost,
@@ -317,9 +327,9 @@ export function lostInCeph(
     judgeAbsence(seen, around, daemon, { since: sinceOf(daemon), missed: daemons }),
   );
   // only the OSD map tells when a daemon has left: each later election renews the quorum's age
-  const leftAt = daemons.flatMap(({ type, id }) =>
-    type === "osd" ? (around.downSince?.get(id) ?? []) : [],
-  );
+  const leftAt = daemons
+    .filter((daemon) => daemon.type === "osd" && !isJoining(seen, around, daemon))
+    .flatMap(({ id }) => around.downSince?.get(id) ?? []);
   const ruledOut = verdicts.find((each) => "ruledOut" in each)?.ruledOut;
   // without the maps, only the counts show that a daemon is missing
   const lasts = daemons.length === 0 ? seen.now - since >= lostMs : ruledOut !== undefined;

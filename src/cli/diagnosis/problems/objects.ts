@@ -169,7 +169,7 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
   const isAboutDevices =
     aboutDevices.includes(reason) || failing.some(({ pod }) => appOf(pod) === apps.prepare);
   const lacksOsds = hasFewOsds && remedy.severity === "fault" && isAboutDevices;
-  const isBringUp = createsFirstOsds(seen, first);
+  const isBringUp = remedy.severity === "progress" && createsFirstOsds(seen, first);
   const affectsData = remedy.severity === "outage" || isDeleting || reason === "NotEnoughDomains";
   const evidence = quotedCauses(message);
   const known = new Set(evidence.flatMap((cause) => remedyFor(cause) ?? []));
@@ -217,12 +217,16 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
  * Whether a new cluster is on its way to its first OSDs. Until then, its pools lack OSDs and its
  * file systems do not serve.
  */
-function createsFirstOsds({ ceph, cluster, now }: Observed, { object }: ObjectState): boolean {
+function createsFirstOsds(
+  { ceph, cluster, now }: Observed,
+  { object, reason }: ObjectState,
+): boolean {
   if (object !== cluster || ceph.type !== "answered") return false;
   const isNew = now - Date.parse(cluster.metadata.creationTimestamp) < patienceMs;
   const hasLostOsd = ceph.checks.osdMap?.osds.some(({ up, up_from }) => up === 0 && up_from > 0);
   const hasFew = ceph.health.status.osdmap.num_up_osds < 3;
-  return isNew && hasFew && !hasLostOsd;
+  const isStarting = /^(Starting|Preparing|Creating|Progressing)/.test(reason);
+  return isNew && hasFew && !hasLostOsd && isStarting;
 }
 
 function affectedBy(seen: Observed, { object }: ObjectState, affectsData: boolean): string[] {

@@ -131,8 +131,9 @@ export const clusterReasons = {
   },
   CreatingCSIKeys: {
     meaning:
-      "the operator has allowed the type of key that the CSI drivers need, and the mons do not create such keys yet",
-    helps: "wait a few seconds",
+      "the mons refuse to create keys of the type that the CSI drivers need. They do so for some seconds after that type was allowed",
+    helps:
+      "wait. If the reason remains for minutes, check that `security.cephx.allowedCiphers` and `cephConfig` allow the type in `security.cephx.csi.keyType`",
   },
   StartingMgrs: {
     meaning:

@@ -25,7 +25,7 @@ function subjectsOf(record: Stored<ObjectBucket>): string[] {
   if (released === undefined) return [];
   return [
     `bucket ${released.bucket}`,
-    `claim ${released.claim.uid}`,
+    `claims of ${released.claim.namespace}`,
     `class ${record.spec.storageClassName}`,
     `cluster ${released.store.namespace}`,
   ];
@@ -53,7 +53,9 @@ export function addReleasedBucketController(
       triggerViewed(
         ObjectBucketClaim,
         ({ metadata }) => [metadata.uid, metadata.generation, metadata.finalizers],
-        ({ metadata, spec }) => concerning(`claim ${metadata.uid}`, `bucket ${spec?.bucketName}`),
+        // a guest names no bucket itself, and only one of the same namespace ends the wait
+        ({ metadata, spec }) =>
+          concerning(`claims of ${metadata.namespace}`, `bucket ${spec?.bucketName}`),
       ),
       triggerViewed(
         ObjectBucket,

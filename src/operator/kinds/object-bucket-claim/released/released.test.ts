@@ -96,6 +96,21 @@ describe("the whole operator", () => {
     expect(holder("apps/two")).toBe(owner());
   });
 
+  test("gives a guest of the same namespace its keys at once", async () => {
+    const { world, add, holder, objectsLeft, record } = await afterDeletion();
+    const operator = startCountedOperator(world);
+    try {
+      await operator.during({ seconds: 5 });
+      await add("apps/guest", guest);
+      await operator.during({ seconds: 30 });
+    } finally {
+      await operator.stop();
+    }
+
+    expect([objectsLeft(), await record()]).toEqual([50, undefined]);
+    expect(holder("apps/guest")).toBeDefined();
+  });
+
   test("purges the bucket after an hour, and not before", async () => {
     const { world, kube, owner, objectsLeft } = await afterDeletion();
     await world.clock.advance(3_570_000);

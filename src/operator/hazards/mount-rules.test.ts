@@ -42,7 +42,7 @@ describe("an upgrade to Ceph 21 with read affinity", () => {
     expect(await world.condition("Ready")).toMatchObject({
       reason: "UpgradeRefused",
       message: expect.stringMatching(
-        /previous image again before .* as on node1 .*accept the hazard ReadAffinityLosesWrites/,
+        /as on node1 .* first set the previous image.*accept the hazard ReadAffinityLosesWrites/,
       ),
     });
 

@@ -18,7 +18,7 @@ export const mountRules = {
     needs: "object",
     meaning: `With \`csi.readAffinity\`, Linux before ${firstSafeKernel} sends writes to CephFS in a form that the OSDs of Ceph 21 refuse. The application sees no error, but its files contain zeros.`,
     remedy:
-      "Turn off `csi.readAffinity`, and then mount all CephFS volumes again, for example by draining each node. Accept the hazard only if you use no CephFS, or if the kernels of all nodes have the fix, which is commit d6c7a5fcd088 of Linux.",
+      "If the upgrade to Ceph 21 has not begun, first keep or set the previous image, because the upgrade begins as soon as read affinity is off. Turn off `csi.readAffinity`, and then mount all CephFS volumes again, for example by draining each node. Accept the hazard only if you use no CephFS, or if the kernels of all nodes have the fix, which is commit d6c7a5fcd088 of Linux.",
     find: writesLostToReadAffinity,
   },
   MountModeRefused: {
@@ -49,7 +49,7 @@ function writesLostToReadAffinity(cluster: KubeObject, facts: HazardFacts): Haza
   if (!isOn || cephVersion === undefined || cephVersion.major < 21 || nodes?.length === 0)
     return [];
   const where = nodes === undefined ? "" : `, as on ${sayObjects(nodes)}`;
-  const message = `with csi.readAffinity, Ceph 21 loses the writes to CephFS of Linux before ${firstSafeKernel}${where} (https://github.com/ceph/ceph/pull/67459); turn csi.readAffinity off, and then mount all CephFS volumes again`;
+  const message = `with csi.readAffinity, Ceph 21 loses the writes to CephFS of Linux before ${firstSafeKernel}${where} (https://github.com/ceph/ceph/pull/67459); turn csi.readAffinity off, and then mount all CephFS volumes again; if the upgrade has not begun, first set the previous image, and keep it until you have done both`;
   return [{ field: "spec.csi.readAffinity.enabled", message }];
 }
 

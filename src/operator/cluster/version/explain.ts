@@ -159,7 +159,7 @@ export function explainVersionRefusal(
     case "hazard":
       return {
         reason: "UpgradeRefused",
-        message: `${image}; set the previous image again before you change anything else, because ${refusal.hazard.message}; or accept the hazard ${refusal.hazard.code} if your kernels have the fix`,
+        message: `${image}, but ${refusal.hazard.message}; or accept the hazard ${refusal.hazard.code} if your kernels have the fix`,
       };
     case "unhealthy":
       return {

@@ -1,6 +1,7 @@
 import { PersistentVolumeClaim } from "../../library/kube/index.ts";
 import { appOf } from "../daemons/labels.ts";
 import { claimsOfDaemon, sayDeletedClaims } from "../daemons/rollout/deleted-claim.ts";
+import { asWarning } from "../reconciler/pass/findings.ts";
 import type { Act } from "./for-steps/act.ts";
 import { apps } from "./for-steps/names.ts";
 import { done, type StepResult } from "./for-steps/outcome.ts";
@@ -34,5 +35,8 @@ export async function checkClaims(
       if (metadata.deletionTimestamp !== undefined && used.has(metadata.name))
         deleted.push(metadata.name);
   }
-  return { outcome: done, warnings: deleted.length === 0 ? [] : [sayDeletedClaims(deleted)] };
+  return {
+    outcome: done,
+    findings: deleted.length === 0 ? [] : [asWarning(sayDeletedClaims(deleted))],
+  };
 }

@@ -21,6 +21,7 @@ import {
   operatorPodsFor,
   overrideHazards,
 } from "../reconciler/cluster-access/cluster-hazards.ts";
+import { asEvent } from "../reconciler/pass/findings.ts";
 import { hazardResult } from "../reconciler/pass/hazard-result.ts";
 import { doneFor, recheck } from "../reconciler/pass/outcome.ts";
 import type { Act } from "./for-steps/act.ts";
@@ -60,7 +61,9 @@ export async function checkHazards(
     ...[cluster, ...classes].flatMap((object) => findHazards(object, facts)),
   ];
   const isNewSpec = cluster.status?.observedGeneration !== cluster.metadata.generation;
-  return { ...hazardResult(hazards), notes: isNewSpec ? hazards.flatMap(eventsOf) : [] };
+  const events = isNewSpec ? hazards.flatMap(eventsOf).map(asEvent) : [];
+  const { outcome, findings } = hazardResult(hazards);
+  return { outcome, findings: [...findings, ...events] };
 }
 
 /** Reports the nodes that cannot use the keys of the CSI drivers. It changes nothing. */

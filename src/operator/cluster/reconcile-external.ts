@@ -8,6 +8,7 @@ import {
 } from "../reconciler/cluster-access/reach-external.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import { checkClusterHealth } from "../reconciler/health/step.ts";
+import { asRemark } from "../reconciler/pass/findings.ts";
 import { guarded } from "../reconciler/pass/guarded.ts";
 import { recheck } from "../reconciler/pass/outcome.ts";
 import { createCephStepRunner } from "../reconciler/pass/steps.ts";
@@ -19,7 +20,7 @@ import { blocked, done, type Outcome, waiting } from "./for-steps/outcome.ts";
 import type { ConditionReason, EventReason } from "./for-steps/reasons.ts";
 import type { World } from "./for-steps/world.ts";
 import type { Observed } from "./observe.ts";
-import type { ClusterFindings } from "./reconcile.ts";
+import type { ClusterPass } from "./reconcile.ts";
 
 /**
  * Runs every step for a cluster that is managed elsewhere (`external.enable`). The operator starts
@@ -28,7 +29,7 @@ import type { ClusterFindings } from "./reconcile.ts";
 export async function reconcileExternal(
   deps: OperatorDependencies,
   observed: Observed,
-): Promise<ClusterFindings> {
+): Promise<ClusterPass> {
   const { cluster, context } = observed.world;
   const reached = await reachExternal(deps, context.namespace, observed.act.signal);
   const identity = "imported" in reached ? reached.imported.identity : undefined;
@@ -55,7 +56,7 @@ export async function reconcileExternal(
   const mons = await run("mons", (world) => followMons(world, act, imported));
   await run("csi", (world) => ensureExternalCsi(world, act, mons.found));
   await run("monitoring", (world) => ensureExternalMetrics(world, act, status));
-  report({ outcome: done, remarks: ignoredOptions(cluster) });
+  report({ outcome: done, findings: ignoredOptions(cluster).map(asRemark) });
   await run("hazards", (world) => checkHazards(world, act));
   await run("health", (world) => checkClusterHealth(world, act));
 

@@ -43,8 +43,8 @@ import { ensureFailureReports, ensureStretchMode, ensureTiebreaker } from "./str
 import { detectVersion } from "./version/step.ts";
 import { checkStoredRelease } from "./version/stored-release.ts";
 
-/** The findings of a pass. */
-export interface ClusterFindings {
+/** What the steps of a pass have seen and returned. */
+export interface ClusterPass {
   /** The last observed world. */
   readonly seen: World;
   /** Every step of the pass, in the order of reporting. */
@@ -80,7 +80,7 @@ export interface ClusterFindings {
 export async function reconcileCluster(
   { world, act }: Observed,
   options: { readonly patienceMs: number; readonly connector: CephConnector },
-): Promise<ClusterFindings> {
+): Promise<ClusterPass> {
   const { run, report, seen, results } = createClusterSteps(world, act, options);
 
   // Configure monitoring, and detect the version of Ceph

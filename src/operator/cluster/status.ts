@@ -7,14 +7,15 @@ import {
 import type { CephStatus, CephVersions } from "../ceph/commands/cluster.ts";
 import { oldestImage } from "../daemons/image/plan-versions.ts";
 import { appOf } from "../daemons/labels.ts";
-import type { DeletionState, Harm } from "../reconciler/pass/pass-result.ts";
+import type { Harm } from "../reconciler/pass/findings.ts";
+import type { DeletionState } from "../reconciler/pass/pass-result.ts";
 import { cut } from "../reconciler/status/message.ts";
 import type { Verdict } from "../reconciler/status/verdict.ts";
 import { apps } from "./for-steps/names.ts";
 import { judgeQuorumInPass } from "./for-steps/quorum.ts";
 import type { EventReason } from "./for-steps/reasons.ts";
 import type { World } from "./for-steps/world.ts";
-import type { ClusterFindings } from "./reconcile.ts";
+import type { ClusterPass } from "./reconcile.ts";
 
 /** Rook's fields `state` and `message` for a verdict, and its `phase` for an external cluster. */
 export function stateOf(
@@ -35,9 +36,9 @@ export function stateOf(
 
 /** The status fields that only a CephCluster has. All of them are derived again in each pass. */
 export function statusFields(
-  findings: ClusterFindings & { readonly deviceClasses: readonly string[] | undefined },
+  pass: ClusterPass & { readonly deviceClasses: readonly string[] | undefined },
 ): Partial<CephClusterStatus> {
-  const { seen, versions, identity, osds, deviceClasses, cephx = {} } = findings;
+  const { seen, versions, identity, osds, deviceClasses, cephx = {} } = pass;
   const runs = versions && oldestImage(versions.plan);
   const time = new Date(seen.now).toISOString().replace(/\.\d+Z$/, "Z");
   return {
@@ -69,7 +70,7 @@ export function statusFields(
 /** The commands do not ask an external Ceph, so its status has these harms as data, too. */
 export function stoppedClientsOf(
   cluster: CephCluster,
-  harms: readonly Harm[] = [],
+  harms: readonly Harm[],
 ): Pick<CephClusterStatus, "stoppedClients"> {
   if (!isExternal(cluster) || harms.length === 0) return {};
   return {

@@ -19,6 +19,7 @@ import { isDeletedInForeground, moveToBackground } from "../reconciler/deletion/
 import { isNamespaceGoing } from "../reconciler/deletion/is-namespace-going.ts";
 import type { OperatorDependencies } from "../reconciler/dependencies.ts";
 import type { Holding, Worked } from "../reconciler/kind-definition.ts";
+import { asEvent, asNotice, asRemark, withSeverity } from "../reconciler/pass/findings.ts";
 import { ObjectGoneError } from "../reconciler/pass/guarded.ts";
 import { recheck } from "../reconciler/pass/outcome.ts";
 import { combine, failed } from "../reconciler/pass/steps.ts";
@@ -37,7 +38,7 @@ import type { Act } from "./for-steps/act.ts";
 import { closedBudgets } from "./for-steps/close-budget.ts";
 import type { Deletion } from "./for-steps/deletion.ts";
 import { names } from "./for-steps/names.ts";
-import { blocked, done, type Outcome } from "./for-steps/outcome.ts";
+import { blocked, done, type Outcome, type StepResult } from "./for-steps/outcome.ts";
 import type { EventReason } from "./for-steps/reasons.ts";
 import { createClusterSteps } from "./for-steps/steps.ts";
 import type { World } from "./for-steps/world.ts";
@@ -45,18 +46,13 @@ import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { tendMgrKeys } from "./keys/mgr-keys.ts";
 import { type Observed, observe } from "./observe.ts";
-import { type ClusterFindings, reconcileCluster } from "./reconcile.ts";
+import { type ClusterPass, reconcileCluster } from "./reconcile.ts";
 import { reconcileExternal } from "./reconcile-external.ts";
 import { statusFields, stoppedClientsOf } from "./status.ts";
 import { stretchSpecLost } from "./stretch/explain.ts";
 import { hasLostStretchSpec } from "./stretch/step.ts";
 import { formerOf } from "./tenancy/former.ts";
 import { refusalOf } from "./tenancy/refusal.ts";
-
-interface Findings extends ClusterFindings {
-  /** The remark on invalid settings that the operator has left alone. */
-  readonly invalid?: string | undefined;
-}
 
 /**
  * Runs a pass over a CephCluster: nothing if another CephCluster conflicts with it, else its
@@ -78,41 +74,37 @@ export async function workOnCluster(
   });
   if (observed === undefined)
     return removeUnseen(deps, await observe(deps, cluster, { signal, release, mayRead: false }));
-  const findings = refusal === undefined ? await work(deps, observed) : refused(observed, refusal);
-  if (findings === "released") return "released";
-  const classes = await deviceClassesOf(findings, observed.act);
-  const { steps, seen, deletion: how, invalid } = findings;
-  const { outcomes, notes, harms, remarks, additions, warnings } = combine(steps);
+  const pass = refusal === undefined ? await work(deps, observed) : refused(observed, refusal);
+  return pass === "released" ? pass : resultOf(deps, observed.act, pass);
+}
+
+/** What the status reports of a pass: its steps, and what holds even if no step has run. */
+async function resultOf(
+  deps: OperatorDependencies,
+  act: Act,
+  pass: ClusterPass,
+): Promise<Worked<CephCluster, EventReason>> {
+  const { seen, deletion: how } = pass;
+  const { cluster } = seen;
+  const { outcomes, findings } = combine(pass.steps);
+  const classes = await deviceClassesOf(pass, act);
+  const isBlocked = how?.state === "blocked";
+  const clocks = explainClocks(deps.clockDifferences?.() ?? []);
   return {
     latest: cluster,
     outcomes,
-    harms,
+    findings: [
+      ...(isBlocked ? [asNotice(pendingDeletion)] : []),
+      ...findings,
+      ...[...sayUnmanaged(seen), ...sayHarmfulFields(seen), ...clocks].map(asNotice),
+      ...sayObsolete(obsoleteFields(cluster.spec)).map(asRemark),
+    ],
     status: {
-      ...statusFields({ ...findings, deviceClasses: classes.found }),
-      ...stoppedClientsOf(cluster, harms),
+      ...statusFields({ ...pass, deviceClasses: classes.found }),
+      ...stoppedClientsOf(cluster, withSeverity(findings, "harm")),
     },
-    notes: [
-      ...notes,
-      ...(invalid === undefined
-        ? []
-        : [{ type: "Warning", reason: "InvalidSpec", message: invalid } as const]),
-    ],
-    remarks: [...remarks, ...sayObsolete(obsoleteFields(cluster.spec))],
-    additions: [
-      ...(how?.state === "blocked" ? [pendingDeletion] : []),
-      ...(invalid === undefined ? [] : [invalid]),
-      ...additions,
-      ...sayUnmanaged(seen),
-      ...sayHarmfulFields(seen),
-      ...explainClocks(deps.clockDifferences?.() ?? []),
-    ],
-    warnings,
     deletion: how?.state === "released" ? undefined : how,
-    rechecks: [
-      ...unanswered(seen),
-      ...classes.rechecks,
-      ...(how?.state === "blocked" ? [recheck.repair] : []),
-    ],
+    rechecks: [...unanswered(seen), ...classes.rechecks, ...(isBlocked ? [recheck.repair] : [])],
   };
 }
 
@@ -158,88 +150,98 @@ async function whyNot(
 }
 
 /**
- * The findings for a CephCluster that the operator must not reconcile. They omit Ceph's status,
+ * The pass over a CephCluster that the operator must not reconcile. It omits Ceph's status,
  * because the Ceph in this namespace belongs to another CephCluster.
  */
-function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome): Findings {
+function refused({ world: { ceph: _ceph, ...seen } }: Observed, outcome: Outcome): ClusterPass {
   return { seen, steps: [{ outcome }] };
 }
 
-/** Deletes the cluster, or runs all steps. */
+/** Deletes the cluster, or runs all steps. A cluster whose deletion is blocked keeps running. */
 async function work(
   deps: OperatorDependencies,
   observed: Observed,
-): Promise<Findings | "released"> {
+): Promise<ClusterPass | "released"> {
   const { world, act } = observed;
-  const { metadata, spec } = world.cluster;
-  const isDeleting = metadata.deletionTimestamp !== undefined;
-  const deletion = isDeleting ? await remove(deps, world, act) : undefined;
-  if (deletion?.state === "released") return "released";
-  const stop = (outcome: Outcome, more: Partial<ClusterFindings> = {}): ClusterFindings => ({
-    seen: world,
-    steps: [{ outcome }],
-    ...(deletion === undefined ? {} : { deletion }),
-    ...more,
-  });
-  const whyNotTakeOver = () => takeOverRefusal(deps, world.cluster, world.deployments);
-  // The daemons run on while a spec is refused, and their nodes may be drained or may fail. But a
-  // cluster that the operator does not take over stays as Rook left it.
-  const refuse = async (outcome: Outcome): Promise<ClusterFindings> => {
-    if ((await whyNotTakeOver()) !== undefined) return stop(outcome);
-    const { run } = createClusterSteps(world, act, { patienceMs: deps.cephPatienceMs });
-    const steps = [
-      await run("disruption budgets", reopenBudgets),
-      await run("stuck pods", releaseClusterPods, undefined),
-      await run("mgr keys", tendMgrKeys),
-    ];
-    return stop(outcome, { steps: [{ outcome }, ...steps] });
-  };
-  if (deletion?.state === "going") return stop(deletion.outcome, { steps: [deletion] });
-  if (deletion?.state === "unknown") return stop(deletion.outcome);
+  if (world.cluster.metadata.deletionTimestamp === undefined) return keepRunning(deps, observed);
+
+  const deletion = await remove(deps, world, act);
+  if (deletion.state === "released") return "released";
+  if (deletion.state !== "blocked") return { seen: world, steps: [deletion], deletion };
   // Kubernetes has deleted the daemons, and refuses new ones
-  if (deletion !== undefined && (await isNamespaceGoing(deps.live, world.context.namespace)))
+  if (await isNamespaceGoing(deps.live, world.context.namespace))
     return { seen: world, steps: [], deletion };
-  if (isDeletedInForeground(world.cluster))
-    return stop(await moveToBackground(act.kube, CephCluster, world.cluster));
+  if (isDeletedInForeground(world.cluster)) {
+    const outcome = await moveToBackground(act.kube, CephCluster, world.cluster);
+    return { seen: world, steps: [{ outcome }], deletion };
+  }
+  return { ...(await keepRunning(deps, observed)), deletion };
+}
+
+/** Runs all steps, unless the operator must refuse the spec or the daemons that it has found. */
+async function keepRunning(deps: OperatorDependencies, observed: Observed): Promise<ClusterPass> {
+  const { world, act } = observed;
+  const { cluster, context, deployments } = world;
+  const refuse = (outcome: Outcome) => refuseSpec(deps, observed, outcome);
+
   if (await hasChangedMode(observed))
-    return refuse(blocked("InvalidSpec", sayModeChanged(isExternal(world.cluster))));
-  const problems = validateCluster(spec);
-  const {
-    refusal,
-    unmet: wrong,
-    remark: invalid,
-  } = judgeSpec(problems, { exists: problems.length > 0 && (await identityExists(observed)) });
+    return refuse(blocked("InvalidSpec", sayModeChanged(isExternal(cluster))));
+  const problems = validateCluster(cluster.spec);
+  const exists = problems.length > 0 && (await identityExists(observed));
+  const { refusal, unmet, remark } = judgeSpec(problems, { exists });
   if (refusal !== undefined) {
     // the status also reports Ceph's health: ask Ceph again soon, since an invalid spec wakes no
     // pass
-    const isSilent = world.ceph === undefined && world.deployments.some(isMonDeployment);
+    const isSilent = world.ceph === undefined && deployments.some(isMonDeployment);
     return refuse(blocked("InvalidSpec", refusal, isSilent ? unansweredAgainMs : undefined));
   }
-  const unmetSteps = wrong === undefined ? [] : [{ outcome: blocked("InvalidSpec", wrong) }];
-  if (isExternal(world.cluster)) {
-    const findings = await reconcileExternal(deps, observed);
-    return {
-      ...findings,
-      steps: [...unmetSteps, ...findings.steps],
-      invalid,
-      ...(deletion === undefined ? {} : { deletion }),
-    };
+  const ofSpec: StepResult<never> = {
+    outcome: unmet === undefined ? done : blocked("InvalidSpec", unmet),
+    findings:
+      remark === undefined
+        ? []
+        : [asNotice(remark), asEvent({ type: "Warning", reason: "InvalidSpec", message: remark })],
+  };
+
+  if (isExternal(cluster)) {
+    const pass = await reconcileExternal(deps, observed);
+    return { ...pass, steps: [ofSpec, ...pass.steps] };
   }
-  const unsupported = await whyNotTakeOver();
-  if (unsupported !== undefined)
-    return stop(blocked("DaemonsNotSupported", sayRefusal(unsupported)));
+
+  const unsupported = await takeOverRefusal(deps, cluster, deployments);
+  if (unsupported !== undefined) {
+    const outcome = blocked("DaemonsNotSupported", sayRefusal(unsupported));
+    return { seen: world, steps: [{ outcome }] };
+  }
   if (await hasLostStretchSpec(world, act))
     return refuse(blocked("SpecNotSupported", stretchSpecLost));
-  const findings = await reconcileCluster(observed, {
+
+  const options = { patienceMs: deps.cephPatienceMs, connector: deps.connector };
+  const pass = await reconcileCluster(observed, options);
+  const remarks = await inputRemarks(act.kube, context, deployments);
+  const ofInputs = { outcome: done, findings: remarks.map(asRemark) };
+  return { ...pass, steps: [ofSpec, ...pass.steps, ofInputs] };
+}
+
+/**
+ * The daemons run on while a spec is refused, and their nodes may be drained or may fail. So a few
+ * steps still run. But a cluster that the operator does not take over stays as Rook left it.
+ */
+async function refuseSpec(
+  deps: OperatorDependencies,
+  { world, act }: Observed,
+  outcome: Outcome,
+): Promise<ClusterPass> {
+  const { run, report, results } = createClusterSteps(world, act, {
     patienceMs: deps.cephPatienceMs,
-    connector: deps.connector,
   });
-  const steps = [
-    ...unmetSteps,
-    ...findings.steps,
-    { outcome: done, remarks: await inputRemarks(act.kube, world.context, world.deployments) },
-  ];
-  return { ...findings, steps, invalid, ...(deletion === undefined ? {} : { deletion }) };
+  report(outcome);
+  if ((await takeOverRefusal(deps, world.cluster, world.deployments)) === undefined) {
+    await run("disruption budgets", reopenBudgets);
+    await run("stuck pods", releaseClusterPods, undefined);
+    await run("mgr keys", tendMgrKeys);
+  }
+  return { seen: world, steps: results() };
 }
 
 /**
@@ -312,7 +314,7 @@ const unanswered = ({ ceph }: World): number[] =>
 
 /** The device classes of the OSDs, if there are OSDs and Ceph answers. */
 async function deviceClassesOf(
-  { seen: { ceph }, osds }: ClusterFindings,
+  { seen: { ceph }, osds }: ClusterPass,
   act: Act,
 ): Promise<{ readonly found?: readonly string[]; readonly rechecks: readonly number[] }> {
   if (ceph === undefined || osds === undefined || osds.up === 0) return { rechecks: [] };

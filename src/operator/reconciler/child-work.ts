@@ -27,6 +27,7 @@ import type { HealthReason } from "./health/reasons.ts";
 import { checkPoolsHealth } from "./health/step.ts";
 import type { Holding, KindDefinition, ManagedObject, ManagedStatus } from "./kind-definition.ts";
 import { problemsOf, refusalByCount } from "./limits.ts";
+import { withSeverity } from "./pass/findings.ts";
 import { guarded } from "./pass/guarded.ts";
 import { hazardResult } from "./pass/hazard-result.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "./pass/outcome.ts";
@@ -269,7 +270,7 @@ async function reconcileOrRemove<T extends ManagedObject, R extends string>(
       return isDone(removal) ? await letGo(holding) : { outcomes: [removal.outcome], deletion };
     deletion = heldUp(object, dependents);
     // its users still rely on it; only what is unfinished is reported
-    const { outcomes, status, harms, warnings }: PassResult =
+    const { outcomes, status, findings }: PassResult =
       problemsOf(kind, object).length > 0 ? { outcomes: [] } : await reconcile();
     // for volumes and for contents in Ceph, which no watch reports; not sooner, because each pass
     // reconciles the object completely
@@ -280,8 +281,7 @@ async function reconcileOrRemove<T extends ManagedObject, R extends string>(
     return {
       outcomes: isFutile ? [] : unfinished,
       status,
-      harms,
-      warnings,
+      findings: withSeverity(findings, "harm", "warning"),
       deletion,
       rechecks,
     };

@@ -34,6 +34,7 @@ import { createdPools, isCreatedSince } from "../reconciler/deletion/creation-ti
 import { type Dependents, objectDependents } from "../reconciler/deletion/dependents.ts";
 import { deletionOf, gate, nothing, type Proof } from "../reconciler/deletion/gate.ts";
 import { olderOf } from "../reconciler/older-of.ts";
+import { asRemark } from "../reconciler/pass/findings.ts";
 import { blocked, done, recheck, type StepOutcome, waiting } from "../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../reconciler/pass/pass.ts";
 import type { StepResult } from "../reconciler/pass/steps.ts";
@@ -127,7 +128,7 @@ export async function ensureZonePools(
   return {
     outcome: parts.find(({ state }) => state !== "done") ?? done,
     parts,
-    remarks: remarksOfPools(found),
+    findings: remarksOfPools(found).map(asRemark),
     hazardFacts: { crush: maps.crush, withoutSpareChunk },
     found: (lack === undefined && found.every(({ serves }) => serves)) || undefined,
   };

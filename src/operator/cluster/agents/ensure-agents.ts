@@ -25,6 +25,7 @@ import { restartsOf, whyNotRestart } from "../../daemons/rollout/guards.ts";
 import { daemonTrouble } from "../../daemons/trouble/daemon-trouble.ts";
 import type { SettingFields } from "../../daemons/trouble/setting-fields.ts";
 import { sayTroubles, type Trouble } from "../../daemons/trouble/trouble.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps } from "../for-steps/names.ts";
@@ -126,7 +127,7 @@ export async function ensureAgents(
   if (awaited.length === 0)
     return {
       outcome: done,
-      remarks,
+      findings: remarks.map(asRemark),
       ...(first === undefined ? {} : waitFor(world, agent, first, remarks)),
     };
   return {
@@ -223,7 +224,7 @@ function waitFor(
   // not every end of an earlier restart triggers a pass
   return isSettling(world)
     ? { outcome: waiting(reason, later, recheck.slowWork) }
-    : { outcome: doneFor(recheck.slowWork), remarks: [...remarks, later] };
+    : { outcome: doneFor(recheck.slowWork), findings: [...remarks, later].map(asRemark) };
 }
 
 /** Whether applying the Deployment would replace the Pod of an agent that runs. */

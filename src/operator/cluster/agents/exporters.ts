@@ -1,5 +1,6 @@
 import { rejectionOf } from "../../../library/kube/index.ts";
 import { sayTroubles } from "../../daemons/trouble/trouble.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps } from "../for-steps/names.ts";
 import type { StepResult } from "../for-steps/outcome.ts";
@@ -43,5 +44,5 @@ export async function ensureExporters(
     [{ object: "the Service of the exporters", trouble: refusedBecause(why, disabledBy) }],
     world.now,
   );
-  return { ...exporters, remarks: [...(exporters.remarks ?? []), ...refusal] };
+  return { ...exporters, findings: [...(exporters.findings ?? []), ...refusal.map(asRemark)] };
 }

@@ -17,6 +17,7 @@ import { missingOptions } from "../../ceph/missing-options.ts";
 import { specForClients } from "../../daemons/msgr2-only.ts";
 import { names } from "../../daemons/names.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { differingOption, warnOfSetBack } from "../../reconciler/status/undone-change.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { StepResult } from "../for-steps/outcome.ts";
@@ -107,10 +108,10 @@ export async function ensureConfig(
   return {
     found,
     outcome: now.length < missing.length ? notYet : done,
-    remarks: [
+    findings: [
       ...(defaults.awaitsOldClients ? [sayOldClients()] : []),
       ...sayLeftovers(keptOptions(requested, current)),
-    ],
+    ].map(asRemark),
   };
 }
 

@@ -5,6 +5,7 @@ import { hostPort, msgr1Port, msgr2Port } from "../../ceph/mon-host.ts";
 import { csiSecrets } from "../../csi/configure/chosen-secret.ts";
 import { classesOf, type Driver, driversIn, lackOfDrivers } from "../../csi/observe/drivers.ts";
 import { monsInCsiConfig } from "../../csi/observe/rooks-config.ts";
+import { asRemark, asWarning, type Finding } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { World } from "../for-steps/world.ts";
 import type { ListedMon } from "./build.ts";
@@ -20,12 +21,12 @@ export async function driverRemarks(
   world: World,
   act: Act,
   { mons, hasKinds }: { readonly mons: readonly ListedMon[]; readonly hasKinds: boolean },
-): Promise<{ readonly remarks: string[]; readonly warnings: string[] }> {
+): Promise<Finding[]> {
   const { operatorNamespace: namespace } = world.context;
   const drivers = hasKinds ? await driversIn(act.kube, namespace) : [];
-  if (drivers === undefined) return { remarks: [], warnings: [] };
+  if (drivers === undefined) return [];
   const ofClasses = await classRemarks(world, act, hasKinds ? drivers : undefined);
-  if (drivers.length > 0) return { remarks: ofClasses, warnings: [] };
+  if (drivers.length > 0) return ofClasses.map(asRemark);
   const present = mons.map(({ address, port }) => hostPort(address, port));
   // a mon with the older port listens on both
   const known = [
@@ -35,14 +36,11 @@ export async function driverRemarks(
     ),
   ];
   const gone = (await listedByRook(world, act)).filter((address) => !known.includes(address));
-  return {
-    remarks:
-      hasKinds && ofClasses.length === 0
-        ? [explainCsi({ type: "noDriver", namespace })]
-        : ofClasses,
-    warnings:
-      gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [],
-  };
+  const remarks =
+    hasKinds && ofClasses.length === 0 ? [explainCsi({ type: "noDriver", namespace })] : ofClasses;
+  const warnings =
+    gone.length > 0 ? [explainCsi({ type: "staleConfig", namespace, gone, present })] : [];
+  return [...remarks.map(asRemark), ...warnings.map(asWarning)];
 }
 
 /**

@@ -12,6 +12,7 @@ import { ensureClientProfile } from "../../csi/configure/ensure-client-profile.t
 import { driverMountOptions, withProtocolOf } from "../../csi/configure/mount-options.ts";
 import { appOf } from "../../daemons/labels.ts";
 import { specForClients } from "../../daemons/msgr2-only.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { KeyStatus } from "../for-steps/key-status.ts";
@@ -57,13 +58,13 @@ export async function ensureCsi(
   const hasKinds = await ensureConnection({ ...world, context }, act, { mons, versions: known });
   if (!hasKinds)
     return has(apps.osd)
-      ? { outcome: done, ...(await driverRemarks(world, act, { mons, hasKinds })) }
+      ? { outcome: done, findings: await driverRemarks(world, act, { mons, hasKinds }) }
       : { outcome: done };
   const spec = defaultProfile(
     context,
     await driverMountOptions(act, context.spec, operatorNamespace),
   );
-  const { outcome, remarks } = await ensureClientProfile(act, {
+  const { outcome, findings } = await ensureClientProfile(act, {
     owner,
     operatorNamespace,
     clusterId: namespace,
@@ -82,14 +83,13 @@ export async function ensureCsi(
         recheck.change,
       ),
     };
-  const { remarks: notes, status: csi, recheckAfterMs } = users;
+  const { remarks, status: csi, recheckAfterMs } = users;
   const drivers = await driverRemarks(world, act, { mons, hasKinds });
   return {
     outcome:
       recheckAfterMs !== undefined && outcome.state === "done" ? doneFor(recheckAfterMs) : outcome,
     found: csi && { csi },
-    remarks: [...notes, ...remarks, ...drivers.remarks],
-    warnings: drivers.warnings,
+    findings: [...remarks.map(asRemark), ...findings, ...drivers],
   };
 }
 
@@ -118,12 +118,12 @@ export async function ensureExternalCsi(
   const versions =
     ceph?.versions && versionsOf(ceph.versions, "overall").map(({ version }) => version);
   if (!(await ensureConnection(world, act, { mons, versions })))
-    return { outcome: done, remarks: await classRemarks(world, act, undefined) };
+    return { outcome: done, findings: (await classRemarks(world, act, undefined)).map(asRemark) };
   const rbd = await chosenSecrets(act.kube, namespace, "rbd");
   const cephFs = await chosenSecrets(act.kube, namespace, "cephfs");
   const secrets = await act.kube.list(Secret, { namespace });
   const hasImported = secrets.some((each) => each.metadata.name?.startsWith("rook-csi-"));
-  const notes = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];
+  const remarks = hasImported ? [] : [explainCsi({ type: "notImported", namespace })];
   const forMounts = withProtocolOf(mons, context.spec);
   const usual = defaultProfile(
     { ...context, spec: forMounts },
@@ -134,7 +134,7 @@ export async function ensureExternalCsi(
     rbd: { cephCsiSecrets: rbd },
   };
   const owner = { kind: CephCluster, namespace, name };
-  const { outcome, remarks } = await ensureClientProfile(act, {
+  const { outcome, findings } = await ensureClientProfile(act, {
     owner,
     operatorNamespace,
     clusterId: namespace,
@@ -143,8 +143,7 @@ export async function ensureExternalCsi(
   const drivers = await driverRemarks(world, act, { mons, hasKinds: true });
   return {
     outcome,
-    remarks: [...notes, ...remarks, ...drivers.remarks],
-    warnings: drivers.warnings,
+    findings: [...remarks.map(asRemark), ...findings, ...drivers],
   };
 }
 

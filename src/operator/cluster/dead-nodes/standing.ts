@@ -13,6 +13,7 @@ import {
   taintFor,
 } from "../../csi/observe/out-of-service.ts";
 import { named } from "../../daemons/lookups.ts";
+import { asEvent, asNotice, asWarning } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { done, doneFor, type StepResult, withDeadline } from "../for-steps/outcome.ts";
@@ -75,20 +76,24 @@ export async function tendFence(world: World, act: Act, name: string): Promise<T
     case "enforceIfSilent":
       if (node === undefined || osdMap === undefined) return { outcome: done };
       if (plan.type === "enforceIfSilent" && (await isHeard(world, act, { fence, node, osdMap })))
-        return { outcome: doneFor(recheck.repair), found: true, warnings: [explainHeard(fence)] };
+        return {
+          outcome: doneFor(recheck.repair),
+          found: true,
+          findings: [asWarning(explainHeard(fence))],
+        };
       return enforce(world, act, { fence, node, osdMap });
     case "lift":
       return lift(act, fence, plan.entries);
     case "report": {
       const left = { ...plan, node: name, isTainted: hasOwnTaint(node), otherUser };
-      return { outcome: done, found: true, warnings: [explainLeftover(left)] };
+      return { outcome: done, found: true, findings: [asWarning(explainLeftover(left))] };
     }
     case "wait": {
       const isBack = node !== undefined && silentSince(node) === undefined;
       const warning = plan.hasBooted
         ? explainLiftWaits(fence)
         : explainFenced(fence, { isBack, otherUser });
-      return { outcome: doneFor(recheck.slowWork), found: true, warnings: [warning] };
+      return { outcome: doneFor(recheck.slowWork), found: true, findings: [asWarning(warning)] };
     }
     case "forget":
       if (now < plan.at) return { outcome: withDeadline(doneFor(recheck.repair), plan.at - now) };
@@ -126,14 +131,14 @@ export async function enforce(
   await Promise.all(add.map((entry) => block(act.ceph, entry, fenceEnd - world.now)));
   const otherUser = addressesIn(world).otherUser(fence.node, fence.addresses);
   const isBack = silentSince(node) === undefined;
-  const warnings = [explainFenced(fence, { isBack, otherUser })];
-  const standing: Tended = { outcome: done, found: true, warnings };
+  const fenced = asWarning(explainFenced(fence, { isBack, otherUser }));
+  const standing: Tended = { outcome: done, found: true, findings: [fenced] };
   // what the taint waits for may never come, and then only a reboot ends the fence
-  const ifBack = isBack ? warnings : [];
+  const ifBack = isBack ? [fenced] : [];
   const waitFor = (warning: string): Tended => ({
     outcome: doneFor(recheck.repair),
     found: true,
-    warnings: [...ifBack, warning],
+    findings: [...ifBack, asWarning(warning)],
   });
 
   if (taken[0] !== undefined) return waitFor(explainIncomplete(fence, taken[0]));
@@ -147,8 +152,7 @@ export async function enforce(
     return {
       outcome: doneFor(recheck.change),
       found: true,
-      warnings: ifBack,
-      additions: [explainWait(fence, { type: "osds", ids })],
+      findings: [...ifBack, asNotice(explainWait(fence, { type: "osds", ids }))],
     };
   if (fence.isInForce !== true) {
     const record = await readRecord(act.live, world.context.namespace);
@@ -164,12 +168,15 @@ export async function enforce(
     return {
       outcome: doneFor(isBack ? recheck.repair : recheck.slowWork),
       found: true,
-      warnings: [...warnings, explainWait(fence, need)],
+      findings: [fenced, asWarning(explainWait(fence, need))],
     };
   await setTaints(act, node, [...(node.spec?.taints ?? []), taintFor(fence.bootID)]);
   return {
     ...standing,
-    notes: [{ type: "Warning", reason: "NodeFenced", message: explainTainted(fence) }],
+    findings: [
+      fenced,
+      asEvent({ type: "Warning", reason: "NodeFenced", message: explainTainted(fence) }),
+    ],
   };
 }
 
@@ -198,6 +205,6 @@ async function lift(act: Act, fence: Fence, entries: readonly Blocked[]): Promis
   for (const { address } of entries) await unblock(act.ceph, address);
   return {
     outcome: doneFor(recheck.change),
-    notes: [{ type: "Normal", reason: "NodeUnfenced", message: explainLifted(fence) }],
+    findings: [asEvent({ type: "Normal", reason: "NodeUnfenced", message: explainLifted(fence) })],
   };
 }

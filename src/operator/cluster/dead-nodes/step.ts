@@ -10,6 +10,7 @@ import {
 } from "../../csi/observe/out-of-service.ts";
 import { named } from "../../daemons/lookups.ts";
 import { whyLeftAlone } from "../../reconciler/cluster-access/left-alone.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import {
@@ -85,7 +86,7 @@ export async function keepFences(world: World, act: Act): Promise<StepResult<rea
     results[index]?.found === true ? node : [],
   );
   return {
-    ...together([...results, { outcome: done, warnings }]),
+    ...together([...results, { outcome: done, findings: warnings.map(asWarning) }]),
     found: [...standing, ...unreadable],
   };
 }
@@ -109,7 +110,7 @@ export async function fenceDeadNodes(
     )
     .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   if (world.fencesDeadNodes !== true)
-    return { outcome: done, warnings: await stuckVolumes(world, act, lost) };
+    return { outcome: done, findings: (await stuckVolumes(world, act, lost)).map(asWarning) };
   // each node costs requests, and most of a zone may be lost
   const withVolumesFirst = [
     ...lost.filter(hasCephVolumes),
@@ -117,7 +118,8 @@ export async function fenceDeadNodes(
   ];
   const first = withVolumesFirst.slice(0, 3);
   const results = await forEach(first, (node) => fenceIfDead(world, act, node));
-  return { ...together(results), remarks: await remarksInAdvance(world, act) };
+  const inAdvance = await remarksInAdvance(world, act);
+  return together([...results, { outcome: done, findings: inAdvance.map(asRemark) }]);
 }
 
 /** What would keep applications from leaving the next node that dies. Reads only the cache. */
@@ -148,7 +150,7 @@ async function fenceIfDead(world: World, act: Act, cached: Stored<Node>): Promis
     const leftMs = "until" in why ? why.until - world.now : undefined;
     const againMs = Math.min(usualMs, leftMs ?? usualMs);
     const outcome = withDeadline<never>(doneFor(againMs), leftMs);
-    return { outcome, warnings: [explainStuck(stuck, why)] };
+    return { outcome, findings: [asWarning(explainStuck(stuck, why))] };
   };
   const early = holdInKubernetes(suspect);
   if (early !== undefined) return hold(early);
@@ -234,8 +236,6 @@ function together(results: readonly Tended[]): StepResult<never> {
   const deadlineMs = firstDeadline(results.map(({ outcome }) => outcome));
   return {
     outcome: delays.length === 0 ? done : withDeadline(doneFor(Math.min(...delays)), deadlineMs),
-    notes: results.flatMap(({ notes = [] }) => notes),
-    additions: results.flatMap(({ additions = [] }) => additions),
-    warnings: results.flatMap(({ warnings = [] }) => warnings),
+    findings: results.flatMap(({ findings = [] }) => findings),
   };
 }

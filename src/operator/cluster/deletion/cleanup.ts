@@ -22,6 +22,7 @@ import {
   nothing,
   type Permission,
 } from "../../reconciler/deletion/gate.ts";
+import { asEvent } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps, names } from "../for-steps/names.ts";
@@ -171,7 +172,7 @@ function tellEnd({ context, now }: World, act: Act, plan: CleanupPlan): StepResu
         sayProgress(plan.cleaned.length, plan.waiting, now),
         recheck.repair,
       ),
-      notes: skipped,
+      findings: skipped.map(asEvent),
     };
   const cleaned = plan.cleaned.map(
     ({ hostname, found }): ClusterEvent => ({

@@ -82,8 +82,8 @@ export async function askToDelete(
 /** Deletes a CephCluster that nothing depends on, as far as possible in this pass. */
 export async function deletion(world: World, act: Act, permit: Permission): Promise<Deletion> {
   if (destroysData(world)) {
-    const { outcome, notes = [] } = await cleanup(world, act, permit);
-    if (outcome.state !== "done") return { state: "going", outcome, notes };
+    const { outcome, findings } = await cleanup(world, act, permit);
+    if (outcome.state !== "done") return { state: "going", outcome, findings };
   }
   await unprotect(world, act, permit, Secret, names.identity);
   await unprotect(world, act, permit, ConfigMap, names.endpoints);

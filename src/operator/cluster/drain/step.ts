@@ -16,6 +16,7 @@ import { appOf } from "../../daemons/labels.ts";
 import { applier } from "../../daemons/names.ts";
 import { hasBudgets } from "../../daemons/pod/has-budgets.ts";
 import { boundTo } from "../../daemons/pod/pods.ts";
+import { asNotice, asRemark, withSeverity } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { closedSince } from "../for-steps/close-budget.ts";
@@ -87,28 +88,29 @@ interface Following {
 }
 
 async function followAndReport(world: World, act: Act, how: Following): Promise<StepResult<never>> {
-  const { outcome, remarks = [], additions = [] } = await followDrains(world, act, how);
+  const { outcome, findings = [] } = await followDrains(world, act, how);
+  const notices = withSeverity(findings, "notice");
   const budgets = await act.kube.list(PodDisruptionBudget, { namespace: world.context.namespace });
-  // the additions name the pools for which the OSDs' budget is closed, although no copy is missing
+  // the notices name the pools for which the OSDs' budget is closed, although no copy is missing
   const isExplained = ({ of, awaitsPods }: ExhaustedBudget) =>
-    of === "osd" && !awaitsPods && additions.length > 0;
+    of === "osd" && !awaitsPods && notices.length > 0;
   const exhausted = exhaustedBudgets(budgets, world).filter((each) => !isExplained(each));
   if (outcome.state !== "waiting") {
     const isUncleanSaid = exhausted.some(
       ({ of, hostnames }) => of === "osd" && hostnames.length > 0,
     );
-    return {
-      outcome,
-      remarks: isUncleanSaid ? [] : remarks,
-      additions: [...additions, ...sayExhausted(exhausted, world.ceph?.status)],
-    };
+    const ofBudgets = sayExhausted(exhausted, world.ceph?.status).map(asNotice);
+    return { outcome, findings: [...(isUncleanSaid ? notices : findings), ...ofBudgets] };
   }
   // the message about a drain already says which Pods are missing
   const said = sayExhausted(
     exhausted.filter(({ hostnames }) => hostnames.length > 0),
     world.ceph?.status,
   );
-  return { outcome: { ...outcome, message: [outcome.message, ...said].join("; ") }, additions };
+  return {
+    outcome: { ...outcome, message: [outcome.message, ...said].join("; ") },
+    findings: notices,
+  };
 }
 
 async function followDrains(world: World, act: Act, how: Following): Promise<StepResult<never>> {
@@ -233,10 +235,10 @@ async function manage(world: World, act: Act, input: Managing): Promise<StepResu
         ),
         untilNext(regime, seen, now),
       ),
-      additions: sayRising(decision.rising),
+      findings: sayRising(decision.rising).map(asNotice),
     };
   return isAnyAway
-    ? { outcome: doneFor(recheck.slowWork), additions: sayRising(decision.rising) }
+    ? { outcome: doneFor(recheck.slowWork), findings: sayRising(decision.rising).map(asNotice) }
     : settled(world, decision);
 }
 
@@ -504,13 +506,14 @@ function settled(
   { ceph }: World,
   { pgs, rising = [], reportedInMs }: CheckedDecision,
 ): StepResult<never> {
-  if (rising.length > 0) return { outcome: doneFor(recheck.repair), additions: sayRising(rising) };
+  if (rising.length > 0)
+    return { outcome: doneFor(recheck.repair), findings: sayRising(rising).map(asNotice) };
   if (reportedInMs !== undefined) return { outcome: doneFor(reportedInMs) };
   if (pgs === "clean") return { outcome: done };
   const outcome: Outcome = doneFor(pgs === "settling" ? recheck.settling : recheck.repair);
   // the mgrs' step reports a missing mgr
   return pgs === "unclean" && ceph?.status.mgrmap.available === true
-    ? { outcome, remarks: [sayUnclean(ceph.status)] }
+    ? { outcome, findings: [asRemark(sayUnclean(ceph.status))] }
     : { outcome };
 }
 

@@ -3,6 +3,7 @@ import { EndpointSlice, Service } from "../../../library/kube/index.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { endpointSlice } from "../../daemons/endpoint-slice.ts";
 import { ownedBy } from "../../daemons/pod/metadata.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import { done, type StepResult } from "../for-steps/outcome.ts";
 import { removeOwn } from "../for-steps/remove-own.ts";
@@ -53,7 +54,7 @@ export async function ensureExternalMetrics(
     );
   return {
     outcome: done,
-    remarks: [
+    findings: [
       ...(served === "noServiceMonitors"
         ? ["monitoring.enabled is true, but the kind ServiceMonitor is not installed"]
         : []),
@@ -62,7 +63,7 @@ export async function ensureExternalMetrics(
         : [
             "no mgr has metrics: run ceph mgr module enable prometheus, or set monitoring.externalMgrEndpoints",
           ]),
-    ],
+    ].map(asRemark),
   };
 }
 

@@ -12,6 +12,7 @@ import { applier } from "../../daemons/names.ts";
 import type { BuildContext } from "../../daemons/pod/context.ts";
 import { rejectionTrouble } from "../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/trouble/trouble.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { withRejections } from "../../reconciler/pass/with-rejections.ts";
 import type { Act } from "../for-steps/act.ts";
 import { disasterProtection, names } from "../for-steps/names.ts";
@@ -49,7 +50,7 @@ export async function protectIdentity(world: World, act: Act): Promise<StepResul
   }
   const endpoints = await kube.get(ConfigMap, { namespace, name: names.endpoints });
   if (endpoints?.metadata.deletionTimestamp !== undefined) await renew(world, act, endpoints);
-  return { outcome: withRejections(done, "StepFailed", rejected), remarks };
+  return { outcome: withRejections(done, "StepFailed", rejected), findings: remarks.map(asRemark) };
 }
 
 /**

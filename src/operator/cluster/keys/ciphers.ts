@@ -9,6 +9,7 @@ import type { ClusterIdentity } from "../../daemons/identity.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
 import { generationOf, recordOrRooks } from "../../daemons/keys/key-record.ts";
 import type { Rotation } from "../../daemons/keys/key-rotation.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { nodesWithOldKernels } from "../for-steps/old-kernels.ts";
@@ -104,7 +105,7 @@ export async function ensureCiphers(
   );
   return {
     outcome: done,
-    remarks: [
+    findings: [
       ...(isReported
         ? explainOldKeys({ old, clients, oldNodes, next, isRotated: type !== undefined })
         : []),
@@ -114,7 +115,7 @@ export async function ensureCiphers(
       ...(ciphers.service === "aes256k" && isRaised(checks.ticketKeys)
         ? [explainCiphers({ type: "oldTickets" })]
         : []),
-    ],
+    ].map(asRemark),
   };
 }
 

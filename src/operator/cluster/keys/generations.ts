@@ -12,6 +12,7 @@ import {
   recordFirstKey,
   rotateUserKey,
 } from "../../daemons/keys/rotate-user-key.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import type { KeyStatus } from "../for-steps/key-status.ts";
 import { apps, names } from "../for-steps/names.ts";
@@ -74,7 +75,7 @@ export function checkGenerations(
     return {
       outcome: done,
       found,
-      remarks: [explainRotation({ type: "held", field: "daemon", ...support })],
+      findings: [asRemark(explainRotation({ type: "held", field: "daemon", ...support }))],
     };
   return {
     outcome: waiting("RotatingKeys", explainRotation({ type: "left", generation, left })),
@@ -129,6 +130,6 @@ export async function rotatePeerKey(
   return {
     outcome: done,
     found: { rbdMirrorPeer: { ...statusOf(record), keyType: cephxKeyType(key) ?? "" } },
-    remarks,
+    findings: remarks.map(asRemark),
   };
 }

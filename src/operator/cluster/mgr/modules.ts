@@ -16,6 +16,7 @@ import {
   mgrDump,
 } from "../../ceph/commands/mgr.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import { type DifferingSetting, warnOfSetBack } from "../../reconciler/status/undone-change.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -99,13 +100,11 @@ export async function ensureModules(
   }
   return {
     outcome: ofDashboard.outcome,
-    remarks: [
-      ...refused.map(sayRefusedModule),
-      ...lasting,
-      ...certificate.remarks,
-      ...(ofDashboard.remarks ?? []),
+    findings: [
+      ...[...refused.map(sayRefusedModule), ...lasting, ...certificate.remarks].map(asRemark),
+      ...(ofDashboard.findings ?? []),
+      ...(certificate.warnings ?? []).map(asWarning),
     ],
-    warnings: certificate.warnings ?? [],
   };
 }
 
@@ -186,7 +185,7 @@ async function dashboard(
       return loading;
     }
     // from here the module starts by itself: it checks for its certificate every 5 s
-    return { outcome: done, remarks: state === "disabled" ? [adminIsDisabled] : [] };
+    return { outcome: done, findings: state === "disabled" ? [asRemark(adminIsDisabled)] : [] };
   } catch (error) {
     // the mgr accepts a module's commands only after it has loaded the module
     if (

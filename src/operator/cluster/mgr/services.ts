@@ -1,4 +1,5 @@
 import { Service } from "../../../library/kube/index.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import { names } from "../for-steps/names.ts";
 import type { StepResult } from "../for-steps/outcome.ts";
@@ -26,6 +27,6 @@ export async function ensureMonitoring(world: World, act: Act): Promise<StepResu
   ]);
   return {
     outcome: done,
-    remarks: metrics === "noServiceMonitors" ? [sayNoServiceMonitors()] : [],
+    findings: metrics === "noServiceMonitors" ? [asRemark(sayNoServiceMonitors())] : [],
   };
 }

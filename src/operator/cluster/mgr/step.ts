@@ -13,6 +13,7 @@ import { followPlan } from "../../daemons/rollout/follow-plan.ts";
 import { replacedMgrs } from "../../daemons/rollout/replaced-mgrs.ts";
 import { rollOut } from "../../daemons/rollout/roll-out.ts";
 import { daemonTrouble } from "../../daemons/trouble/daemon-trouble.ts";
+import { asNotice, asWarning } from "../../reconciler/pass/findings.ts";
 import { unlessStalled, withRejections } from "../../reconciler/pass/with-rejections.ts";
 import type { Act } from "../for-steps/act.ts";
 import { heldOutcome } from "../for-steps/held-outcome.ts";
@@ -106,7 +107,7 @@ export async function ensureMgrs(
   );
   const why = rollout.held?.why;
   if (why?.type === "notItsTurn" && why.first.cause === "olderFault")
-    return { outcome, additions: [explainWaitForMon("mgrs", why.first.daemon, why.part)] };
+    return { outcome, findings: [asNotice(explainWaitForMon("mgrs", why.first.daemon, why.part))] };
   const isOnlyAway =
     outcome.state === "waiting" &&
     outcome.reason === "StartingMgrs" &&
@@ -144,7 +145,9 @@ async function judgeAway(
     troubles.size > 0 &&
     running + troubles.size >= ids.length &&
     deployments.every((each) => isSettled(each, true));
-  return areLost ? { outcome: done, warnings: explainLostStandbys(world, seen) } : unsure(wait);
+  return areLost
+    ? { outcome: done, findings: explainLostStandbys(world, seen).map(asWarning) }
+    : unsure(wait);
 }
 
 /** What Ceph's map says of the mgrs. */

@@ -3,6 +3,7 @@ import { appOf } from "../../daemons/labels.ts";
 import { newestRunning } from "../../daemons/pod/pods.ts";
 import { sayHold, sayProgress } from "../../daemons/rollout/explain.ts";
 import type { Held } from "../../daemons/rollout/hold.ts";
+import { asNotice, asRemark } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import { unlessStalled, withRejections } from "../../reconciler/pass/with-rejections.ts";
 import { heldOutcome } from "../for-steps/held-outcome.ts";
@@ -66,9 +67,11 @@ export function resultOfMons(findings: MonFindings): StepResult<never> {
     "StartingMons",
     rejected,
   );
-  if (outcome.state !== "done") return { outcome, additions: untoldWait(findings, outcome) };
+  if (outcome.state !== "done")
+    return { outcome, findings: untoldWait(findings, outcome).map(asNotice) };
   const differences = explainDifferences(world.context.namespace, findings.differing);
-  return { outcome, remarks: stranded === undefined ? differences : [stranded, ...differences] };
+  const remarks = stranded === undefined ? differences : [stranded, ...differences];
+  return { outcome, findings: remarks.map(asRemark) };
 }
 
 /** The update that waits, if the outcome is about something else, such as a lost mon. */

@@ -20,6 +20,7 @@ import { whyNotRestart } from "../../daemons/rollout/guards.ts";
 import { rollOut } from "../../daemons/rollout/roll-out.ts";
 import { troubleOfWrite } from "../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../daemons/trouble/trouble.ts";
+import { asWarning } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import { withRejections } from "../../reconciler/pass/with-rejections.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -155,7 +156,8 @@ export async function ensureMons(
     const result = await bringAbout(world, act, mons, { ...daemons, mayChange });
     if (mons.lack !== undefined)
       return { outcome: blocked("NotEnoughNodes", explainMons(mons.lack)) };
-    return { ...result, warnings: [...(result.warnings ?? []), ...warnOfSharedPorts(mons.plan)] };
+    const ofPorts = warnOfSharedPorts(mons.plan).map(asWarning);
+    return { ...result, findings: [...(result.findings ?? []), ...ofPorts] };
   } catch (error) {
     if (!isKubeError(error, "conflict")) throw error;
     // the decision was based on a ConfigMap that has changed meanwhile

@@ -6,6 +6,7 @@ import { appOf } from "../../daemons/labels.ts";
 import { withOsdId } from "../../daemons/lookups.ts";
 import { sharedHostnames } from "../../daemons/pod/shared-hostnames.ts";
 import { explainSharedHostname } from "../../daemons/trouble/shared-hostname.ts";
+import { asEvent, asNotice, asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps } from "../for-steps/names.ts";
 import type { StepResult } from "../for-steps/outcome.ts";
@@ -201,19 +202,21 @@ export async function ensureOsds(
   await removeLeftovers(world, act, existing, { ...inspected, found, refused });
   return {
     outcome: outcomeOfOsds(findings),
-    additions: waitForMon(findings),
-    found: { wanted: wanted.length, up: running.length, dump, isUpdated },
-    notes: eventsOf(findings),
-    warnings: [
-      ...(findings.copies === "complete" ? explainOut(findings) : []),
-      ...(await warnOfRoom(world, act, removals, dump)),
-      ...[...shared].map(([hostname, alike]) => explainSharedHostname(hostname, alike)),
-      ...explainLostStore(refused),
-      ...explainDuplicates(duplicates, wanted),
-      ...inspected.searches.map((search) => explainSpared(world, search)),
-      ...explainPlaces(misplaced, await overweightOsds(world, act)),
+    findings: [
+      ...waitForMon(findings).map(asNotice),
+      ...eventsOf(findings).map(asEvent),
+      ...[
+        ...(findings.copies === "complete" ? explainOut(findings) : []),
+        ...(await warnOfRoom(world, act, removals, dump)),
+        ...[...shared].map(([hostname, alike]) => explainSharedHostname(hostname, alike)),
+        ...explainLostStore(refused),
+        ...explainDuplicates(duplicates, wanted),
+        ...inspected.searches.map((search) => explainSpared(world, search)),
+        ...explainPlaces(misplaced, await overweightOsds(world, act)),
+      ].map(asWarning),
+      ...remarksOn(findings, inspected, existing).map(asRemark),
     ],
-    remarks: remarksOn(findings, inspected, existing),
+    found: { wanted: wanted.length, up: running.length, dump, isUpdated },
   };
 }
 
@@ -293,7 +296,7 @@ export async function checkPassphrases(
   return {
     outcome: done,
     found: risks,
-    warnings: explainRisks(risks, world.context.namespace, world.now),
+    findings: explainRisks(risks, world.context.namespace, world.now).map(asWarning),
   };
 }
 

@@ -15,6 +15,7 @@ import { isMonDeployment } from "../../daemons/known-mons.ts";
 import { daemonContainer } from "../../daemons/pod/daemon-container.ts";
 import { findHazards } from "../../hazards/find-hazards.ts";
 import { stretchRules } from "../../hazards/stretch-rules.ts";
+import { asWarning, withSeverity } from "../../reconciler/pass/findings.ts";
 import { hazardResult } from "../../reconciler/pass/hazard-result.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
@@ -149,10 +150,13 @@ export async function ensureFailureReports(
   if (!isChosen) await configSet(act.ceph, "mon", reporterLevel, "osd");
   const { cluster } = world;
   const hazards = findHazards(cluster, { operator: "jackdaw", cluster, crush });
-  const { warnings } = hazardResult(hazards.filter(({ code }) => code in stretchRules));
+  const { findings } = hazardResult(hazards.filter(({ code }) => code in stretchRules));
   const lacking =
     stretch.subDomain === "osd" ? [] : [explainStretch({ type: "oneHost", zones }, stretch)];
-  return { outcome: done, warnings: [...lacking, ...warnings] };
+  return {
+    outcome: done,
+    findings: [...lacking.map(asWarning), ...withSeverity(findings, "warning")],
+  };
 }
 
 function areDataZones(buckets: readonly string[], { dataZones }: Stretch): boolean {

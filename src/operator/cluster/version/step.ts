@@ -21,6 +21,7 @@ import { jobAnswer } from "../../daemons/pod/job-container.ts";
 import { findHazards } from "../../hazards/find-hazards.ts";
 import { nodesUnfitForReadAffinity } from "../../hazards/mount-rules.ts";
 import { sayWithoutMds } from "../../reconciler/health/explain.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps, names } from "../for-steps/names.ts";
@@ -69,10 +70,12 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
     daemons,
     lasting: lastingTypes(updatedTypes, world),
   };
-  const remarks = sayOtherVersions(target, otherVersions(plan, world.ceph?.versions));
+  const findings = sayOtherVersions(target, otherVersions(plan, world.ceph?.versions)).map(
+    asRemark,
+  );
   const rotation = rotationOf(world.context.spec.security.cephx.daemon, plan, world.ceph?.versions);
   if (found !== undefined && refusal === undefined)
-    return { outcome: ofTrial ?? outcome, found: { plan, image: found, rotation }, remarks };
+    return { outcome: ofTrial ?? outcome, found: { plan, image: found, rotation }, findings };
   const running = runningImage(plan);
   // a daemon that restarts with this operator's Pod spec would not come back
   const lacksPython =
@@ -80,13 +83,13 @@ export async function detectVersion(world: World, act: Act): Promise<StepResult<
     cephVersionSupport(running.version) === "oldPython" &&
     !world.context.spec.allowUnsupported;
   if (running === undefined || lacksPython)
-    return { outcome: refusal ?? outcome, found: { plan }, remarks };
+    return { outcome: refusal ?? outcome, found: { plan }, findings };
   const image = {
     ...running,
     hasCrash: agents(world, apps.crashCollector).length > 0,
     hasExporter: hasExporters(world) || undefined,
   };
-  return { outcome: goingOn(refusal ?? outcome, daemons), found: { plan, image }, remarks };
+  return { outcome: goingOn(refusal ?? outcome, daemons), found: { plan, image }, findings };
 }
 
 /**

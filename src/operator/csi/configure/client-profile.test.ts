@@ -11,6 +11,7 @@ import { defineKind, type KubeObject } from "../../../library/kube/object.ts";
 import { createFakeKube, type FakeKube } from "../../../library/simkube/api/fake-kube.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { fieldManager } from "../../daemons/names.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import type { CsiClients } from "./apply-own.ts";
 import { chosenSecrets } from "./chosen-secret.ts";
 import { ensureClientProfile } from "./ensure-client-profile.ts";
@@ -83,7 +84,9 @@ describe("the ClientProfile of an object", () => {
       .writesAs("velero")
       .create(ClientProfile, { ...written, metadata: { ...key, labels }, spec });
 
-    expect((await ensureClientProfile(clients, wanted)).remarks).toEqual(remarks);
+    expect((await ensureClientProfile(clients, wanted)).findings).toEqual(
+      remarks.map((message) => ({ severity: "remark", message })),
+    );
     await ensureClientProfile(clients, { ...wanted, spec: {} });
 
     expect((await find())?.spec.cephFs).toEqual(
@@ -94,7 +97,7 @@ describe("the ClientProfile of an object", () => {
   test("is created with its owner, changes with it, and is removed", async () => {
     expect(await ensureClientProfile(clients, wanted)).toEqual({
       outcome: { state: "done" },
-      remarks: [],
+      findings: [],
     });
     expect(await find()).toMatchObject({
       metadata: {
@@ -165,7 +168,7 @@ describe("the ClientProfile of an object", () => {
     };
     expect(await ensureClientProfile(without, wanted)).toEqual({
       outcome: { state: "done" },
-      remarks: [],
+      findings: [],
     });
     await removeClientProfile(without, wanted);
     expect(bare.writes()).toEqual([]);
@@ -184,8 +187,10 @@ describe("the ClientProfile of an object", () => {
     await kube.create(ClientProfile, written);
     expect(await ensureClientProfile(clients, wanted)).toEqual({
       outcome: { state: "done" },
-      remarks: [
-        "a user created ClientProfile operators/team-id, and the operator does not change it; delete it, and the operator creates its own",
+      findings: [
+        asRemark(
+          "a user created ClientProfile operators/team-id, and the operator does not change it; delete it, and the operator creates its own",
+        ),
       ],
     });
     await removeClientProfile(clients, wanted);

@@ -1,4 +1,5 @@
 import { ClientProfile } from "../../api/shared/client-profile.ts";
+import { asRemark, type Finding } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -26,8 +27,7 @@ export interface WantedProfile {
 /** The result for the owner's status. */
 export interface EnsuredProfile {
   readonly outcome: StepOutcome<ProfileReason>;
-  /** Appended to the owner's message when it is Ready. */
-  readonly remarks: readonly string[];
+  readonly findings: readonly Finding[];
 }
 
 /**
@@ -63,20 +63,20 @@ export async function ensureClientProfile(
   switch (applied.type) {
     case "applied":
     case "noKind":
-      return { outcome: done, remarks: [] };
+      return { outcome: done, findings: [] };
     case "raced":
-      return { outcome: { state: "done", recheckAfterMs: recheck.conflict }, remarks: [] };
+      return { outcome: { state: "done", recheckAfterMs: recheck.conflict }, findings: [] };
     case "foreign":
-      return { outcome: done, remarks: [explainProfile(key, applied)] };
+      return { outcome: done, findings: [asRemark(explainProfile(key, applied))] };
     case "other":
       return {
         outcome: blocked("ClusterIdTaken", explainProfile(key, applied), recheck.repair),
-        remarks: [],
+        findings: [],
       };
     case "terminating":
       return {
         outcome: waiting("ClusterIdTaken", explainProfile(key, applied), recheck.change),
-        remarks: [],
+        findings: [],
       };
   }
 }

@@ -29,6 +29,7 @@ import {
   withRefusals,
 } from "../../pools/mirroring/place.ts";
 import { olderOf } from "../../reconciler/older-of.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -64,7 +65,7 @@ export function ensureMirroring(
     if (older !== undefined)
       return {
         outcome: done,
-        remarks: [explainNamespace(placeOf(object), { type: "mirroredByOther", older })],
+        findings: [asRemark(explainNamespace(placeOf(object), { type: "mirroredByOther", older }))],
       };
     // these stop only mirroring, not the rest of the namespace
     const problems = namespaceMirroringProblems(object);

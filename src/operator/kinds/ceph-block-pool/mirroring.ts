@@ -45,6 +45,7 @@ import {
   ownTokenSecret,
   readPeerSecret,
 } from "../../pools/mirroring/tokens.ts";
+import { asRemark, withSeverity } from "../../reconciler/pass/findings.ts";
 import { blocked, done, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -74,7 +75,7 @@ export function ensureMirroring(
     if (isErasureCoded(object.spec) || applicationOf(object) !== "rbd")
       return {
         outcome: done,
-        remarks: [explainMirroring({ type: "notForImages", pool: poolNameOf(object) })],
+        findings: [asRemark(explainMirroring({ type: "notForImages", pool: poolNameOf(object) }))],
       };
     // the daemons' own objects in the pool would block its deletion
     if (object.metadata.deletionTimestamp !== undefined && !(await hasImages(world, act)))
@@ -127,7 +128,10 @@ async function enable(world: World, act: Act): Promise<StepResult<MirrorStatus, 
   return {
     ...rest,
     parts: [...parts, rest.outcome],
-    remarks: [...(token.remarks ?? []), ...(isHandedOver ? [] : (rest.remarks ?? []))],
+    findings: [
+      ...(token.findings ?? []),
+      ...(isHandedOver ? withSeverity(rest.findings, "warning") : (rest.findings ?? [])),
+    ],
   };
 }
 
@@ -188,7 +192,7 @@ async function ensureToken(world: World, act: Act): Promise<StepResult<never, Bl
     more: { cluster: owner.name },
   });
   // the pool is mirrored without the copy
-  return { outcome, remarks: copy.state === "blocked" ? [copy.message] : [] };
+  return { outcome, findings: copy.state === "blocked" ? [asRemark(copy.message)] : [] };
 }
 
 /** Whether the pool lists images, or RADOS namespaces that may contain some. */

@@ -12,6 +12,7 @@ import { otherService } from "../../pools/plan-settings.ts";
 import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
 import type { OwnStatus } from "../../reconciler/child-work.ts";
 import { olderOf } from "../../reconciler/older-of.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone, type Steps } from "../../reconciler/pass/steps.ts";
@@ -38,7 +39,7 @@ export async function reconcileBlockPool(
       { ...poolPassOf(world, act), hadPools: Boolean(object.status?.poolID) },
       wantedPool(world),
     );
-    return { outcome, remarks, found, hazardFacts: { crush } };
+    return { outcome, findings: remarks.map(asRemark), found, hazardFacts: { crush } };
   });
   await run("image metrics", () => rbdStats(world, act));
   if (found?.pool === undefined) return {};

@@ -10,6 +10,7 @@ import {
   unlessRefused,
 } from "../../ceph/gateway/gateway.ts";
 import { topicNameIn } from "../../ceph/gateway/topics.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -57,7 +58,10 @@ export async function reconcileNotification(
   );
   await run("other claims", () => detach(world, act, others));
   if (labelled.length === 0)
-    report({ outcome: done, remarks: [explainNotification(world.object, { type: "noClaims" })] });
+    report({
+      outcome: done,
+      findings: [asRemark(explainNotification(world.object, { type: "noClaims" }))],
+    });
   return {};
 }
 

@@ -22,6 +22,7 @@ import {
 import type { OwnStatus } from "../../reconciler/child-work.ts";
 import { handOut } from "../../reconciler/hand-out.ts";
 import { olderOf } from "../../reconciler/older-of.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconciler/pass/steps.ts";
@@ -145,7 +146,11 @@ async function ensureUser(
       };
     const record = await recordFirstKey(ceph, entity, settings);
     const { key } = await authGetOrCreate(ceph, entity, caps, decided.type);
-    return { outcome: done, found: { key, record }, remarks: otherKeyType(object, key) };
+    return {
+      outcome: done,
+      found: { key, record },
+      findings: otherKeyType(object, key).map(asRemark),
+    };
   }
   if (!isDeepStrictEqual({ ...found.caps }, { ...caps })) {
     await authCaps(ceph, entity, caps);
@@ -156,7 +161,7 @@ async function ensureUser(
     return {
       outcome: done,
       found: { key: found.key, record: undefined },
-      remarks: otherKeyType(object, found.key),
+      findings: otherKeyType(object, found.key).map(asRemark),
     };
   const user = await rotateUserKey(ceph, found, {
     settings,
@@ -167,7 +172,7 @@ async function ensureUser(
   const present = generationOf(user.record);
   if (keepsStrongerType(settings, present, user.key))
     remarks.push(explainStrongerType("security.cephx", present));
-  return { outcome: done, found: user, remarks };
+  return { outcome: done, found: user, findings: remarks.map(asRemark) };
 }
 
 /** How Ceph can rotate the key now, or the remark that says why it cannot. */
@@ -208,7 +213,7 @@ async function ensureSecret(
   const outcome = await handOut(world, act, Secret, wanted);
   return {
     outcome,
-    remarks: former.map((secret) => explainClient({ type: "formerSecret", secret })),
+    findings: former.map((secret) => explainClient({ type: "formerSecret", secret })).map(asRemark),
   };
 }
 

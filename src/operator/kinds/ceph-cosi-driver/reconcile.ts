@@ -5,6 +5,7 @@ import { listIfInstalled } from "../../api/if-installed.ts";
 import { isSettled } from "../../daemons/pod/pods.ts";
 import { deploymentTrouble } from "../../daemons/trouble/daemon-trouble.ts";
 import { olderOf } from "../../reconciler/older-of.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, type StepOutcome, waiting } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import type { Steps } from "../../reconciler/pass/steps.ts";
@@ -29,7 +30,8 @@ export async function reconcileDriver(
     (each) => strategyOf(each) !== "Never",
   );
   const older = olderOf(object, rivals, () => "driver");
-  if (!isWanted) report({ outcome: done, remarks: [explainDriver({ type: "off", strategy })] });
+  if (!isWanted)
+    report({ outcome: done, findings: [asRemark(explainDriver({ type: "off", strategy }))] });
   else if (older !== undefined)
     report(blocked("DriverTaken", explainDriver({ type: "taken", by: older.metadata })));
   await run("driver", () =>

@@ -11,6 +11,7 @@ import {
   subvolumeGroups,
 } from "../../ceph/commands/subvolume-groups.ts";
 import { doNotReconcileLabel } from "../../daemons/labels.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { done, recheck, unsure, waiting } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -54,7 +55,9 @@ export async function ensureCsiGroup(
     if (isCephError(error, "EINVAL"))
       return {
         outcome: done,
-        remarks: [explainFilesystem(object, { type: "csiGroupRefused", words: error.message })],
+        findings: [
+          asRemark(explainFilesystem(object, { type: "csiGroupRefused", words: error.message })),
+        ],
       };
     if (isCephError(error, "timedOut", "EAGAIN", "ENOENT", "EIO")) return later(error.message);
     throw error;

@@ -8,6 +8,7 @@ import { mgrMetadata } from "../../ceph/commands/mgr.ts";
 import { apps } from "../../daemons/names.ts";
 import { replacedMgrs } from "../../daemons/rollout/replaced-mgrs.ts";
 import { ensureDaemons } from "../../reconciler/child-daemons/ensure-daemons.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import { unsure } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -72,12 +73,14 @@ export async function ensureMdss(
       isRestart && view.refusal === undefined
         ? unsure(outcome)
         : withRejections(outcome, "UpdatingMDSs", view.refusal && [view.refusal]),
-    warnings: outcome.state === "done" ? explainLostStandbys(lost, world.now) : [],
-    remarks: [
-      ...view.loans.map(explainLoan),
-      ...view.mdss.flatMap(({ name }) =>
-        view.unmanaged.has(name) ? [] : leftSettings(world, name, config),
-      ),
+    findings: [
+      ...(outcome.state === "done" ? explainLostStandbys(lost, world.now).map(asWarning) : []),
+      ...[
+        ...view.loans.map(explainLoan),
+        ...view.mdss.flatMap(({ name }) =>
+          view.unmanaged.has(name) ? [] : leftSettings(world, name, config),
+        ),
+      ].map(asRemark),
     ],
   };
 }

@@ -47,6 +47,7 @@ import {
 } from "../../pools/mirroring/tokens.ts";
 import { ensureMgrModule } from "../../reconciler/child-daemons/ensure-mgr-module.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
+import { asRemark, type Finding } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -56,7 +57,6 @@ import {
   unsure,
 } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
-import type { Sentence } from "../../reconciler/pass/pass-result.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
 import { sayProblems } from "../../reconciler/status/say-problems.ts";
 import type { World } from "./observe.ts";
@@ -106,7 +106,7 @@ export function ensureMirroring(
     const found = isAsked
       ? { mirroringStatus: await daemonsStatus(world, act), ...snapshots.found }
       : undefined;
-    return { outcome, parts: [...parts, outcome], found, remarks: snapshots.remarks ?? [] };
+    return { outcome, parts: [...parts, outcome], found, findings: snapshots.findings };
   });
 }
 
@@ -220,7 +220,7 @@ async function ensureSnapshots(
   const { object, name } = world;
   const { ceph } = act;
   const snapshotSchedules: object[] = [];
-  const remarks: Sentence[] = [];
+  const findings: Finding[] = [];
   let outcome: StepOutcome<FilesystemReason> = done;
   for (const wanted of wantedSnapshots(object)) {
     const found = await snapSchedules(ceph, name, wanted.path);
@@ -229,7 +229,7 @@ async function ensureSnapshots(
       for (const change of changes) await changeSnapSchedule(ceph, name, wanted.path, change);
       const retention = await ensureRetention(world, act, wanted, found);
       if (retention.outcome.state !== "done") outcome = retention.outcome;
-      remarks.push(...(retention.remarks ?? []));
+      findings.push(...(retention.findings ?? []));
     } catch (error) {
       if (!isCephError(error, "ENOENT")) throw error;
       return {
@@ -242,7 +242,7 @@ async function ensureSnapshots(
       : await snapSchedules(ceph, name, wanted.path))
       snapshotSchedules.push({ fs: name, path, schedule, retention: { active } });
   }
-  return { outcome, remarks, found: { snapshotScheduleStatus: { snapshotSchedules } } };
+  return { outcome, findings, found: { snapshotScheduleStatus: { snapshotSchedules } } };
 }
 
 /** Gives a directory the counts of its spec. Ceph then deletes the snapshots beyond them. */
@@ -255,12 +255,12 @@ async function ensureRetention(
   const { path, retention = {} } = wanted;
   const other = otherRetention(wanted, found);
   const fact = other && ({ type: "otherRetention", filesystem: name, path, ...other } as const);
-  const remarks = fact === undefined ? [] : [explainMirroring(fact)];
+  const findings = fact === undefined ? [] : [asRemark(explainMirroring(fact))];
   const changes = planRetention(wanted, found);
   if (changes.length === 0)
     return {
       outcome: keepsNoSnapshot(found) ? mirroringRefused({ type: "keepsNoSnapshot", path }) : done,
-      remarks,
+      findings,
     };
   const permit = await gate(act, {
     what: `let Ceph delete the scheduled snapshots of ${path} in file system ${name} beyond its retention`,
@@ -284,7 +284,7 @@ async function ensureRetention(
           : blocked("MirroringRefused", permit.message),
     };
   for (const change of changes) await changeRetention(permit, name, path, change);
-  return { outcome: done, remarks };
+  return { outcome: done, findings };
 }
 
 async function daemonsStatus({ name }: World, { ceph }: Act): Promise<object> {

@@ -17,6 +17,7 @@ import {
 import { type PoolDetail, poolDetails } from "../../ceph/commands/pool.ts";
 import { ensurePool, remarksOfPools } from "../../pools/ensure-pool.ts";
 import { clusterDefaultsOf, poolPassOf } from "../../pools/pool-pass.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -71,10 +72,13 @@ export async function ensurePools(
   const pass = { ...poolPassOf(world, act), hadPools };
   const found = await Promise.all(wanted.map((pool) => ensurePool(pass, pool)));
   const outcomes = found.map(({ outcome }) => outcome);
+  const ofHeld = held.map((pool) =>
+    asWarning(explainFilesystem(object, { type: "poolHeld", ...pool })),
+  );
   const resultOf = (...parts: Outcome[]) => ({
     outcome: parts.find(({ state }) => state !== "done") ?? done,
     parts,
-    warnings: held.map((pool) => explainFilesystem(object, { type: "poolHeld", ...pool })),
+    findings: ofHeld,
   });
   if (found.some(({ pool }) => pool === undefined)) return resultOf(...outcomes);
   try {
@@ -88,7 +92,7 @@ export async function ensurePools(
         : beyondSpec(object, used).map((fact) => explainFilesystem(object, fact));
     return {
       ...resultOf(...outcomes),
-      remarks: [...remarksOfPools(found), ...beyond],
+      findings: [...ofHeld, ...[...remarksOfPools(found), ...beyond].map(asRemark)],
       hazardFacts: { crush: found[0]?.crush },
       found: {
         changed:

@@ -5,6 +5,7 @@ import { ensureMgrModule } from "../../reconciler/child-daemons/ensure-mgr-modul
 import { ensureServices } from "../../reconciler/child-daemons/ensure-services.ts";
 import { removeSurplusDaemons } from "../../reconciler/child-daemons/remove-daemons.ts";
 import type { OwnStatus } from "../../reconciler/child-work.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { done } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconciler/pass/steps.ts";
@@ -43,6 +44,9 @@ async function ensureModule(world: World, act: Act): Promise<StepResult<never, N
   const module = await ensureMgrModule(world, act, "nfs");
   return {
     outcome: done,
-    remarks: module.state === "refused" ? [explainNfs({ type: "noModule", why: module.why })] : [],
+    findings:
+      module.state === "refused"
+        ? [asRemark(explainNfs({ type: "noModule", why: module.why }))]
+        : [],
   };
 }

@@ -7,6 +7,7 @@ import {
 } from "../../api/ceph-object-realm/ceph-object-realm.ts";
 import { getPeriod, getRealm, listRealms, radosgwAdmin } from "../../ceph/commands/rgw.ts";
 import { localZonesOf, type SystemKeys } from "../../ceph/commands/rgw-multisite.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { done, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone, type StepResult, type Steps } from "../../reconciler/pass/steps.ts";
@@ -97,7 +98,7 @@ async function makeDefault(
   { ceph, kube }: Act,
 ): Promise<StepResult<never, RealmReason>> {
   const why = await whyNotDefault(kube, object);
-  if (why !== undefined) return { outcome: done, remarks: [why] };
+  if (why !== undefined) return { outcome: done, findings: [asRemark(why)] };
   if ((await listRealms(ceph)).default_info !== (await getRealm(ceph, name))?.id)
     await radosgwAdmin(ceph, "realm default", { realm: name });
   return { outcome: done };

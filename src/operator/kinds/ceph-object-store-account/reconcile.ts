@@ -11,6 +11,7 @@ import type { HoldingSteps, OwnStatus } from "../../reconciler/child-work.ts";
 import { hasFinalizer } from "../../reconciler/deletion/finalizer.ts";
 import { handOut } from "../../reconciler/hand-out.ts";
 import { olderOf } from "../../reconciler/older-of.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import { isDone, type StepResult } from "../../reconciler/pass/steps.ts";
@@ -96,7 +97,7 @@ async function admit(
     found.account === undefined
       ? []
       : [explainAccount({ type: "adopted", id, mark: ownerMark(object) })];
-  return { outcome: done, found, remarks };
+  return { outcome: done, found, findings: remarks.map(asRemark) };
 }
 
 /**

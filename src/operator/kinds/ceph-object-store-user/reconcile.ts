@@ -26,6 +26,7 @@ import type { HoldingSteps, OwnStatus } from "../../reconciler/child-work.ts";
 import { hasFinalizer } from "../../reconciler/deletion/finalizer.ts";
 import { gate, nothing } from "../../reconciler/deletion/gate.ts";
 import { findHandout, handOut } from "../../reconciler/hand-out.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -109,7 +110,7 @@ export async function reconcileStoreUser(
       return {
         outcome: found === undefined ? notYet : done,
         found,
-        warnings: isLockedOut ? [explainStoreUser({ type: "lockedOut" })] : [],
+        findings: isLockedOut ? [asWarning(explainStoreUser({ type: "lockedOut" }))] : [],
       };
     }),
   );
@@ -159,7 +160,8 @@ async function admit(
       ? [explainStoreUser({ type: tenure, user: name, handOver })]
       : [];
   const account = object.spec.accountRef?.name;
-  if (account === undefined) return { outcome: done, found: { id: undefined }, remarks };
+  if (account === undefined)
+    return { outcome: done, found: { id: undefined }, findings: remarks.map(asRemark) };
   const found = isDnsSubdomain(account)
     ? await kube.get(CephObjectStoreAccount, { namespace, name: account })
     : undefined;
@@ -178,7 +180,7 @@ async function admit(
     };
   if (user !== undefined && user.account_id !== accountId)
     remarks.push(explainStoreUser({ type: "outsideAccount", account }));
-  return { outcome: done, found: { id: accountId }, remarks };
+  return { outcome: done, found: { id: accountId }, findings: remarks.map(asRemark) };
 }
 
 /** Turns the refusals that a user can mend into an outcome. */
@@ -298,7 +300,7 @@ async function ensureGivenKeys(
   return {
     outcome,
     found: { ...found, areLogged: route.type === "requestLine" },
-    remarks: exposuresOf(route, found.keys).map(explainStoreUser),
+    findings: exposuresOf(route, found.keys).map(explainStoreUser).map(asRemark),
   };
 }
 

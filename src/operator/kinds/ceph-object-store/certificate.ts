@@ -3,6 +3,7 @@ import { type KubeReader, Secret, secretText } from "../../../library/kube/index
 import type { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
 import { tlsSecretOf } from "../../api/ceph-object-store/endpoints.ts";
 import { isTrue } from "../../api/shared/is-true.ts";
+import { asWarning } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck } from "../../reconciler/pass/outcome.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
 import { type CertificateSource, explainStore } from "./explain.ts";
@@ -28,7 +29,7 @@ export async function checkCertificate(
   const message = explainStore(store, { type: "certificateEnds", ...found, ...expiry });
   if (expiry.stopsClients)
     return { outcome: blocked("CertificateExpired", message, recheck.repair) };
-  return { outcome: done, warnings: [message] };
+  return { outcome: done, findings: [asWarning(message)] };
 }
 
 /** Undefined unless the certificate has expired, or soon will. */

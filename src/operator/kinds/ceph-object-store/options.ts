@@ -12,6 +12,7 @@ import { optionType } from "../../ceph/commands/config-help.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
 import { withoutValue } from "../../ceph/quote.ts";
 import { isStoredAs } from "../../ceph/stored-value.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -114,6 +115,9 @@ export async function ensureOptions(
   return {
     outcome:
       refused.length === 0 ? done : blocked("OptionRefused", refused.join("; "), recheck.refusal),
-    remarks: options.length === 0 ? [] : [explainStore(object, { type: "optionsLeft", options })],
+    findings:
+      options.length === 0
+        ? []
+        : [asRemark(explainStore(object, { type: "optionsLeft", options }))],
   };
 }

@@ -17,6 +17,7 @@ import { poolPassOf } from "../../pools/pool-pass.ts";
 import { type DaemonsSeen, observeDaemons } from "../../reconciler/child-daemons/child-daemons.ts";
 import { ensureDaemons } from "../../reconciler/child-daemons/ensure-daemons.ts";
 import type { OwnStatus } from "../../reconciler/child-work.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import {
   done,
   doneFor,
@@ -208,7 +209,7 @@ async function ensureZone(
       return {
         outcome: done,
         found: isAsked && whyNot === undefined,
-        remarks: whyNot === undefined ? [] : [whyNot],
+        findings: whyNot === undefined ? [] : [asRemark(whyNot)],
       };
     });
     if (pools.found === undefined || isDefault === undefined) return undefined;
@@ -279,7 +280,7 @@ function checkAnswers(
   // no watch reports that Admin Ops answer again
   return {
     outcome: admin !== undefined && "error" in admin ? doneFor(recheck.repair) : done,
-    remarks: facts.map((fact) => explainStore(object, fact)),
+    findings: facts.map((fact) => explainStore(object, fact)).map(asRemark),
     hazardFacts: { cephVersion: image?.version },
   };
 }

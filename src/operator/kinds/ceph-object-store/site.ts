@@ -24,6 +24,7 @@ import {
 } from "../../ceph/commands/rgw.ts";
 import { periodOfGateway } from "../../ceph/gateway/period.ts";
 import { poolPassOf } from "../../pools/pool-pass.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { blocked, done, notYet, recheck, type StepOutcome } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -102,7 +103,7 @@ export async function ensureOwnSite(
   if (!isDeepStrictEqual(wanted, group)) await setZoneGroup(ceph, site, wanted);
   const outcome = isInPeriod(period, wanted) ? done : await checkCommit(ceph, period);
   if (outcome.state === "done") await commitIfDifferent(ceph, site, period, wanted);
-  return { outcome, found, remarks };
+  return { outcome, found, findings: remarks.map(asRemark) };
 }
 
 /**

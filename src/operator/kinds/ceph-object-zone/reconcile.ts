@@ -11,6 +11,7 @@ import {
 } from "../../ceph/commands/rgw.ts";
 import { keyOptions } from "../../ceph/commands/rgw-multisite.ts";
 import { failureOf } from "../../ceph/or-undefined.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -171,7 +172,7 @@ async function ensureZone(
       keys === undefined || isDeepStrictEqual(keys, zone.system_key)
         ? []
         : [explainZone(site, { type: "otherKeys" })];
-    return { outcome: done, found: { ...view, zone }, remarks };
+    return { outcome: done, found: { ...view, zone }, findings: remarks.map(asRemark) };
     // a pull has replaced the zonegroup before the zone was committed
   } else await radosgwAdmin(act.ceph, "zonegroup add", site, { master });
   const now = await observeZone(act.ceph, site);
@@ -200,12 +201,13 @@ async function ensurePeriod(
   const group = withEndpoints(placed, zone.id, endpoints);
   // `zone modify` cannot remove the last endpoint
   if (!isDeepStrictEqual(group, placed)) await setZoneGroup(ceph, site, group);
-  if (isCommitted(period, group, zone.id)) return { outcome: done, found: true, remarks };
+  if (isCommitted(period, group, zone.id))
+    return { outcome: done, found: true, findings: remarks.map(asRemark) };
   const master = await observeMaster(ceph, site.realm, { ...member, group });
   if (master === undefined)
     return { outcome: waiting("SiteMissing", explainZone(site, { type: "noMaster" })) };
   const allowed = await checkCommit(ceph, period);
-  if (allowed.state !== "done") return { outcome: allowed, remarks };
+  if (allowed.state !== "done") return { outcome: allowed, findings: remarks.map(asRemark) };
   const options = {
     commit: true,
     "yes-i-really-mean-it": succeedsDeletedMaster(period, group, zone.id),
@@ -213,7 +215,7 @@ async function ensurePeriod(
   const outcome = await committing(site, master, () =>
     radosgwAdmin(ceph, "period update", master.isLocal ? master.site : site, options),
   );
-  return { outcome, found: outcome.state === "done" || undefined, remarks };
+  return { outcome, found: outcome.state === "done" || undefined, findings: remarks.map(asRemark) };
 }
 
 /**

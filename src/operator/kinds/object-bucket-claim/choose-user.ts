@@ -11,6 +11,7 @@ import { bucketPath, getBucket, type RgwBucket } from "../../ceph/gateway/bucket
 import { longestIamUid } from "../../ceph/gateway/user-policies.ts";
 import { getUser, type RgwUser } from "../../ceph/gateway/users.ts";
 import { findHandout } from "../../reconciler/hand-out.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -94,7 +95,7 @@ export async function chooseUser(
     isNamed && config.bucketOwner === undefined
       ? [explainClaim({ type: "ownerKept", user: uid })]
       : [];
-  const chosen = { outcome: done, found: choice, remarks };
+  const chosen = { outcome: done, found: choice, findings: remarks.map(asRemark) };
   if (isShared) {
     const isNewGuest = bound === undefined && bucket !== undefined;
     return (isNewGuest ? await waitIfReleased(claim, act, source, bucket) : undefined) ?? chosen;

@@ -24,6 +24,7 @@ import { type RgwUser, setUserQuota, usableKeysOf } from "../../ceph/gateway/use
 import type { HoldingSteps } from "../../reconciler/child-work.ts";
 import { gate } from "../../reconciler/deletion/gate.ts";
 import { handOut } from "../../reconciler/hand-out.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -88,8 +89,12 @@ export async function reconcileClaim(
   const config = configOf(claim.spec?.additionalConfig, ignored);
   report({
     outcome: done,
-    warnings: warnOfIgnored(world, ignored),
-    remarks: misspelledFields(claim).map((each) => explainClaim({ type: "misspelled", ...each })),
+    findings: [
+      ...warnOfIgnored(world, ignored).map(asWarning),
+      ...misspelledFields(claim)
+        .map((each) => explainClaim({ type: "misspelled", ...each }))
+        .map(asRemark),
+    ],
   });
   // a bound claim has keys to take away, whatever stops its pass
   const heldEarly = source.bound === undefined ? undefined : await hold();
@@ -152,9 +157,13 @@ export async function reconcileClaim(
   if (own !== undefined)
     await run("settings", async () => {
       const parts = await ensureSettings(act, own, config, fieldsIn(config));
-      return { outcome: done, parts, warnings: parts.flatMap(({ warning }) => warning ?? []) };
+      return {
+        outcome: done,
+        parts,
+        findings: parts.flatMap(({ warning }) => warning ?? []).map(asWarning),
+      };
     });
-  if (own !== undefined) report({ outcome: done, warnings: warnOfQuotas(known) });
+  if (own !== undefined) report({ outcome: done, findings: warnOfQuotas(known).map(asWarning) });
   const versioning = await run("versioning", async () =>
     own === undefined ? done : ensureVersioningAndLock(act.ceph, own, config),
   );
@@ -234,12 +243,14 @@ async function borrowUser(
   }
   return {
     outcome: done,
-    remarks: [
-      explainClaim({
-        type: "borrowed",
-        bucket: source.bucket,
-        handOver: explainHandOver(claim, uid),
-      }),
+    findings: [
+      asRemark(
+        explainClaim({
+          type: "borrowed",
+          bucket: source.bucket,
+          handOver: explainHandOver(claim, uid),
+        }),
+      ),
     ],
   };
 }
@@ -255,7 +266,8 @@ async function ensureUser(act: Act, known: Known): Promise<StepResult<RgwUser, C
       return {
         outcome: done,
         found: user,
-        remarks: tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]) : [],
+        findings:
+          tenure === "named" ? notOwn(config, "user", ["maxObjects", "maxSize"]).map(asRemark) : [],
       };
     return {
       outcome: blocked(
@@ -390,13 +402,13 @@ async function ensureAccess(
     "bucketObjectLock",
   ]);
   if (bucket === undefined || (owns(user, bucket) && former === uid))
-    return { outcome: done, found, remarks };
+    return { outcome: done, found, findings: remarks.map(asRemark) };
   const isChanged = await changeSharedPolicy(act, gateway, bucket, (policy) => {
     const cleared = former === uid ? policy : withoutAccess(policy, former);
     const opened = withAccess(withOwner(cleared, source.bucket, bucket.owner), source.bucket, uid);
     return owns(user, bucket) ? opened : withHoldsDenied(opened, source.bucket, uid);
   });
-  if (isChanged) return { outcome: done, found, remarks };
+  if (isChanged) return { outcome: done, found, findings: remarks.map(asRemark) };
   return {
     outcome: blocked(
       "OwnerUnusable",

@@ -14,6 +14,7 @@ import { isClientError } from "../../ceph/gateway/gateway.ts";
 import { longestIamUid } from "../../ceph/gateway/user-policies.ts";
 import type { RgwUser } from "../../ceph/gateway/users.ts";
 import { imageOfDeployment } from "../../daemons/image/daemon-images.ts";
+import { asRemark } from "../../reconciler/pass/findings.ts";
 import { done, doneFor, notYet, recheck } from "../../reconciler/pass/outcome.ts";
 import type { Act, ChildWorld } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
@@ -57,7 +58,10 @@ export async function restrictTopics(
     if (!isClientError(error)) throw error;
     // after an upgrade, the store's pass has yet to give the operator's user the capability
     const outcome = error.code === "EACCES" ? doneFor<never>(recheck.repair) : done;
-    return { outcome, remarks: [explainClaim({ type: "topicsOpen", words: error.words })] };
+    return {
+      outcome,
+      findings: [asRemark(explainClaim({ type: "topicsOpen", words: error.words }))],
+    };
   }
 }
 

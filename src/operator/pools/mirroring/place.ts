@@ -19,6 +19,7 @@ import {
   removeMirrorSchedule,
 } from "../../ceph/commands/rbd-mirror.ts";
 import { type Evidence, gate, type Permission } from "../../reconciler/deletion/gate.ts";
+import { asRemark, asWarning } from "../../reconciler/pass/findings.ts";
 import {
   blocked,
   done,
@@ -160,10 +161,11 @@ export async function scheduleAndReport(
   return {
     outcome: everyMs === undefined ? done : doneUntil(everyMs),
     found,
-    warnings: trouble && isUnwell(trouble) ? [warnOfTrouble(trouble)] : [],
-    remarks:
-      wanted === undefined && schedules.length > 0
-        ? [explainMirroring({ type: "otherSchedules", schedules })]
-        : [],
+    findings: [
+      ...(trouble && isUnwell(trouble) ? [asWarning(warnOfTrouble(trouble))] : []),
+      ...(wanted === undefined && schedules.length > 0
+        ? [asRemark(explainMirroring({ type: "otherSchedules", schedules }))]
+        : []),
+    ],
   };
 }

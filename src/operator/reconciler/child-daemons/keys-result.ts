@@ -1,5 +1,6 @@
 import { explainFight } from "../../daemons/keys/explain.ts";
 import type { TendedKeys } from "../../daemons/keys/tend-keys.ts";
+import { asWarning } from "../pass/findings.ts";
 import { done, doneUntil, recheck } from "../pass/outcome.ts";
 import type { StepResult } from "../pass/steps.ts";
 
@@ -7,6 +8,6 @@ import type { StepResult } from "../pass/steps.ts";
 export function reportTendedKeys({ isWatched, fights }: TendedKeys): StepResult {
   return {
     outcome: isWatched ? doneUntil(recheck.settling) : done,
-    warnings: fights.map(explainFight),
+    findings: fights.map(explainFight).map(asWarning),
   };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "@jest/globals";
 import type { Ceph } from "../../ceph/ceph.ts";
 import { deletePool, poolDetails } from "../../ceph/commands/pool.ts";
-import type { KindEvent } from "../pass/pass-result.ts";
+import type { KindEvent } from "../pass/findings.ts";
 import { deletionOf, type Evidence, gate, leaveOrWait, nothing } from "./gate.ts";
 
 const complete: Evidence = {

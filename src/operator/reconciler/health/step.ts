@@ -1,5 +1,6 @@
 import { isExternal } from "../../api/ceph-cluster/ceph-cluster.ts";
 import type { PoolDetail } from "../../ceph/commands/pool.ts";
+import { asHarm, asRemark, asWarning } from "../pass/findings.ts";
 import {
   blocked,
   done,
@@ -134,8 +135,10 @@ function resultOf<R extends HealthReason>(
   return {
     outcome,
     parts: parts.length === 0 ? [outcome] : parts,
-    harms,
-    remarks: say(["degraded"]),
-    warnings: say(warnsOf),
+    findings: [
+      ...harms.map(asHarm),
+      ...say(["degraded"]).map(asRemark),
+      ...say(warnsOf).map(asWarning),
+    ],
   };
 }

@@ -15,7 +15,7 @@ import type { EarlierRestart } from "../../daemons/rollout/hold.ts";
 import { explainUndoneEdit, undoneEdit } from "../../daemons/rollout/undone-edit.ts";
 import { restartsBefore } from "../child-daemons/restarts-before.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
-import type { KindEvent } from "./pass-result.ts";
+import type { KindEvent } from "./findings.ts";
 
 /**
  * What a pass over one object has seen at its start. Steps do not change it. A kind may extend it.

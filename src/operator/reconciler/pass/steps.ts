@@ -11,16 +11,17 @@ import { clusterStatus } from "../../ceph/commands/cluster.ts";
 import { orUndefined } from "../../ceph/or-undefined.ts";
 import { areMany, letOthersRun } from "../../daemons/in-portions.ts";
 import { type HazardFacts } from "../../hazards/hazard.ts";
+import type { Finding } from "./findings.ts";
 import { ObjectGoneError } from "./guarded.ts";
 import { blocked, notYet, recheck, type StepOutcome, waiting } from "./outcome.ts";
 import type { Act, World } from "./pass.ts";
-import type { Harm, KindEvent, PassResult, Sentence } from "./pass-result.ts";
+import type { PassResult } from "./pass-result.ts";
 import { withoutRight } from "./without-right.ts";
 
 export { isDone } from "../../../library/runtime/index.ts";
 
 /**
- * The runtime's result of a step, with more messages. `R` and `Own` are its kind's reasons and
+ * The runtime's result of a step, with its findings. `R` and `Own` are its kind's reasons and
  * events.
  */
 export interface StepResult<T = never, R extends string = never, Own extends string = never>
@@ -31,19 +32,8 @@ export interface StepResult<T = never, R extends string = never, Own extends str
    * of `outcome`.
    */
   readonly parts?: readonly StepOutcome<R>[];
-  /** Events that the operator records after it has written the pass's status. */
-  readonly notes?: readonly KindEvent<Own>[];
-  /** What clients cannot do; the message says it first. */
-  readonly harms?: readonly Harm[];
-  /** Remarks that follow the message when all steps are done. */
-  readonly remarks?: readonly Sentence[];
-  /** Sentences that follow the message in any case. */
-  readonly additions?: readonly string[];
-  /**
-   * Dangers to data or access, with their remedies: one sentence for each kind of danger. They are
-   * reported whether or not the object is Ready.
-   */
-  readonly warnings?: readonly string[];
+  /** What the step has to tell the user besides its outcome. */
+  readonly findings?: readonly Finding<Own>[] | undefined;
   /** What the step has seen anyway, and what the hazards of its object depend on. */
   readonly hazardFacts?: Pick<HazardFacts, "cephVersion" | "crush" | "withoutSpareChunk">;
 }
@@ -131,11 +121,7 @@ export function createCephStepRunner<
 export function combine<Own extends string>(results: readonly StepResult<unknown, string, Own>[]) {
   return {
     outcomes: results.flatMap(({ outcome, parts = [outcome] }) => parts),
-    notes: results.flatMap(({ notes = [] }) => notes),
-    harms: results.flatMap(({ harms = [] }) => harms),
-    remarks: results.flatMap(({ remarks = [] }) => remarks),
-    additions: results.flatMap(({ additions = [] }) => additions),
-    warnings: results.flatMap(({ warnings = [] }) => warnings),
+    findings: results.flatMap(({ findings = [] }) => findings),
   } satisfies PassResult<Own>;
 }
 

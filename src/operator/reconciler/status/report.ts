@@ -8,8 +8,9 @@ import {
 import { sayObjects } from "../../text.ts";
 import type { OperatorDependencies } from "../dependencies.ts";
 import type { KindDefinition, ManagedObject, ManagedStatus } from "../kind-definition.ts";
+import { asRemark, type KindEvent, withSeverity } from "../pass/findings.ts";
 import { done } from "../pass/outcome.ts";
-import type { KindEvent, PassResult } from "../pass/pass-result.ts";
+import type { PassResult } from "../pass/pass-result.ts";
 import { cut } from "./message.ts";
 import { withoutHealth } from "./unchecked-health.ts";
 import { type Verdict, verdictOf } from "./verdict.ts";
@@ -23,7 +24,8 @@ export async function report<T extends ManagedObject, Own extends string>(
 ): Promise<Verdict> {
   const { namespace, name } = object.metadata;
   const unsupported = kind.withoutEffect(object);
-  const told = { ...result, remarks: [...(result.remarks ?? []), ...sayUnsupported(unsupported)] };
+  const findings = [...(result.findings ?? []), ...sayUnsupported(unsupported).map(asRemark)];
+  const told = { ...result, findings };
   const verdict = verdictFor(kind, object, told);
   // a pass that stopped early preserves the findings of an earlier one, except for the health: they
   // are reported again, but never used for decisions
@@ -47,7 +49,6 @@ export async function report<T extends ManagedObject, Own extends string>(
     reason,
   });
   if (!(await patchStatus(deps, kind.kind, object, wanted))) return verdict;
-  for (const note of result.notes ?? []) deps.events.record(object, note);
   const [field] = kind.traits.messageFields ?? [];
   const said =
     field === undefined
@@ -105,9 +106,9 @@ function staysReady(object: ManagedObject, { outcomes }: PassResult<string>): bo
 }
 
 /** What the steps wait for becomes remarks. */
-function asDone({ outcomes, remarks = [], ...result }: PassResult<string>): PassResult<string> {
-  const waits = outcomes.flatMap((outcome) => ("message" in outcome ? [outcome.message] : []));
-  return { ...result, outcomes: outcomes.map(() => done), remarks: [...waits, ...remarks] };
+function asDone({ outcomes, findings = [], ...result }: PassResult<string>): PassResult<string> {
+  const waits = outcomes.flatMap((each) => ("message" in each ? asRemark(each.message) : []));
+  return { ...result, outcomes: outcomes.map(() => done), findings: [...waits, ...findings] };
 }
 
 /** The phase and the conditions. Only the times of earlier conditions are preserved. */
@@ -159,7 +160,7 @@ function tellsTheSame<T extends ManagedObject, Own extends string>(
   return isSameJson(old, wanted);
 }
 
-/** Events for changes: what the new status reports and the old one did not. */
+/** The events of the steps, and those for what the new status reports and the old one did not. */
 function eventsOf<T extends ManagedObject, Own extends string>(
   { traits, ...kind }: KindDefinition<T, Own>,
   object: T,
@@ -170,19 +171,16 @@ function eventsOf<T extends ManagedObject, Own extends string>(
     readonly said: string;
   },
 ): KindEvent<Own>[] {
-  const { deletion, unsupported, verdict, said, warnings = [] } = told;
+  const { deletion, unsupported, verdict, said, findings } = told;
   const had = (type: string, status: string) =>
     object.status?.conditions?.some((c) => c.type === type && c.status === status) === true;
   const { details: bare } = verdictFor({ traits, ...kind }, object, {
     ...told,
-    additions: [],
-    warnings: [],
+    findings: withSeverity(findings, "harm", "remark"),
   });
-  const notes: KindEvent<Own>[] = warnings.map((message) => ({
-    type: "Warning",
-    reason: "AtRisk",
-    message,
-  }));
+  const notes = withSeverity(findings, "event").map(({ event }) => event);
+  for (const { message } of withSeverity(findings, "warning"))
+    notes.push({ type: "Warning", reason: "AtRisk", message });
   if (unsupported.length > 0)
     notes.push({
       type: "Warning",

@@ -1,4 +1,5 @@
 import { expect, test } from "@jest/globals";
+import { asHarm, asNotice, asRemark, asWarning } from "../pass/findings.ts";
 import { done, notYet, waiting } from "../pass/outcome.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -23,18 +24,18 @@ test("a step that waits for another one says so only if no step has a message", 
 });
 
 test("a warning follows the message in every state, however long the message is", () => {
-  const warnings = ["osd.1 has lost its passphrase"];
+  const findings = [asWarning("osd.1 has lost its passphrase")];
   const deletion = { state: "blocked", reason: "Held", message: "pools exist" } as const;
   const suffix = "; warning: osd.1 has lost its passphrase";
 
-  expect(verdictOf({ outcomes: [done], warnings }, words)).toMatchObject({
+  expect(verdictOf({ outcomes: [done], findings }, words)).toMatchObject({
     isReady: true,
     message: `done${suffix}`,
   });
   expect(
-    verdictOf({ outcomes: [waiting("Osds", "x".repeat(2000))], warnings }, words).message,
+    verdictOf({ outcomes: [waiting("Osds", "x".repeat(2000))], findings }, words).message,
   ).toBe(`${"x".repeat(1023)}…${suffix}`);
-  expect(verdictOf({ outcomes: [], deletion, warnings }, words).message).toBe(
+  expect(verdictOf({ outcomes: [], deletion, findings }, words).message).toBe(
     `pools exist${suffix}`,
   );
 });
@@ -45,8 +46,8 @@ test("a harm comes first and replaces the messages of its reason, but the first 
     waiting("Inactive", "pool a waits"),
     waiting("Inactive", "pool b waits"),
   ];
-  const harms = [{ reason: "Inactive", message: "clients wait" }];
-  expect(verdictOf({ outcomes, harms }, words)).toMatchObject({
+  const findings = [asHarm({ reason: "Inactive", message: "clients wait" })];
+  expect(verdictOf({ outcomes, findings }, words)).toMatchObject({
     reason: "Osds",
     message: "clients wait. Also, 1 of 3",
   });
@@ -57,7 +58,7 @@ test("equal remarks about several pools are said once", () => {
     pool,
     message: `pool ${pool} has a quota`,
   }));
-  expect(verdictOf({ outcomes: [done], remarks }, words).message).toBe(
+  expect(verdictOf({ outcomes: [done], findings: remarks.map(asRemark) }, words).message).toBe(
     "done; pool a (also b, c, d and 2 more) has a quota",
   );
 });
@@ -77,7 +78,7 @@ test("the message omits the findings after the second that would make it longer 
   const d = "d";
   const outcomes = [a, b, c, d].map((message) => waiting("Osds", message));
 
-  expect(verdictOf({ outcomes, additions: ["invalid"] }, words)).toMatchObject({
+  expect(verdictOf({ outcomes, findings: [asNotice("invalid")] }, words)).toMatchObject({
     message: `${a}. Also, ${b}; and 2 more, see kubectl describe; invalid`,
     details: [a, b, c, d, "invalid"].join(". Also, "),
   });
@@ -88,4 +89,13 @@ test("the second finding stays at any length, because it may have the remedy for
   expect(verdictOf({ outcomes }, words).message).toBe(
     `node2 is cordoned. Also, ${"x".repeat(300)}`,
   );
+});
+
+test("says what several steps have found only once", () => {
+  const found = [asWarning("a key is lost"), asNotice("a field is invalid"), asRemark("a quota")];
+  const messageOf = (findings: typeof found) =>
+    verdictOf({ outcomes: [done], findings }, words).message;
+
+  expect(messageOf([...found, ...found])).toBe(messageOf(found));
+  expect(messageOf(found)).toMatch(/a field is invalid; a quota; warning: a key is lost$/);
 });

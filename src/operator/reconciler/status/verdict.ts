@@ -1,6 +1,7 @@
 import { redactMessage, summarizeSteps } from "../../../library/runtime/index.ts";
 import { sayObjects } from "../../text.ts";
-import type { PassResult, Sentence } from "../pass/pass-result.ts";
+import { type Sentence, withSeverity } from "../pass/findings.ts";
+import type { PassResult } from "../pass/pass-result.ts";
 import { formatMessage, joinFindings } from "./message.ts";
 import { joinProblems } from "./sentences.ts";
 
@@ -52,12 +53,13 @@ type Progress = Omit<Verdict, "message" | "details"> & {
  */
 export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const { first, further, last, ...state } = progressOf(result, words);
+  const warnings = sayOnce(withSeverity(result.findings, "warning"));
   // readers find the remarks of a Ready object by the semicolons between them
   const joinAll = state.isReady ? joinFindings : joinProblems;
   const join = (middle: readonly string[], more: readonly string[] = []) => {
     const shown = [...first, ...middle];
     const findings = [...shown.slice(0, -1), joinFindings([...shown.slice(-1), ...more]), ...last];
-    return redactMessage(formatMessage([joinAll(findings)], result.warnings ?? []));
+    return redactMessage(formatMessage([joinAll(findings)], warnings));
   };
   const tooLong = further.findIndex(
     (_, index) => joinFindings([...first, ...further.slice(0, index + 1)]).length > usual,
@@ -72,7 +74,9 @@ export function verdictOf(result: PassResult<string>, words: Words): Verdict {
 }
 
 function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progress {
-  const { outcomes, harms = [], remarks = [], additions = [], deletion } = result;
+  const { outcomes, findings, deletion } = result;
+  const harms = withSeverity(findings, "harm");
+  const notices = sayOnce(withSeverity(findings, "notice"));
   const atRest = { isProgressing: false, isBlocked: false, last: [] };
   if (outcomes.length === 0 && deletion?.state === "blocked")
     return {
@@ -85,8 +89,8 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
   const worst = harms.map(({ message }) => message);
   const { isReady, isProgressing, unfinished } = summarizeSteps(outcomes);
   if (isReady) {
-    const said = sayOnce(remarks);
-    const first = [done.message, ...worst, ...additions, ...said.slice(0, keptAfter(harms))];
+    const said = sayOnce(withSeverity(findings, "remark"));
+    const first = [done.message, ...worst, ...notices, ...said.slice(0, keptAfter(harms))];
     return {
       ...atRest,
       isReady: true,
@@ -110,7 +114,7 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
     reason: unfinished[0]?.reason ?? fallback.reason,
     first: first.length === 0 ? [fallback.message] : first,
     further: said.slice(keptAfter(harms)),
-    last: additions,
+    last: notices,
   };
 }
 
@@ -119,8 +123,7 @@ function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progre
  * `pool a (also b, c, d and 4 more) has …`.
  */
 function sayOnce(sentences: readonly Sentence[]): string[] {
-  const all = sentences.map((each) => (typeof each === "string" ? { message: each } : each));
-  const distinct = new Map(all.map((each) => [each.message, each]));
+  const distinct = new Map(sentences.map((each) => [each.message, each]));
   const halves = [...distinct.values()].map(splitAfterPool);
   return [...Map.groupBy(halves, ({ rest }) => rest)].map(([rest, [first, ...more]]) => {
     const also = more.length === 0 ? "" : ` (also ${sayObjects(more.map(({ pool }) => pool))})`;
@@ -129,7 +132,7 @@ function sayOnce(sentences: readonly Sentence[]): string[] {
 }
 
 /** The sentence up to its pool's name, and the rest. Without that name, all of it is the rest. */
-function splitAfterPool({ message, pool }: Exclude<Sentence, string>) {
+function splitAfterPool({ message, pool }: Sentence) {
   const at = pool === undefined ? -1 : message.indexOf(` ${pool}`);
   const end = at === -1 ? 0 : at + ` ${pool}`.length;
   return { pool: pool ?? "", start: message.slice(0, end), rest: message.slice(end) };

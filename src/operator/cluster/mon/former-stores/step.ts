@@ -23,6 +23,7 @@ import { jobTrouble } from "../../../daemons/trouble/job-trouble.ts";
 import { troubleOfWrite } from "../../../daemons/trouble/rejection-trouble.ts";
 import type { Troubled } from "../../../daemons/trouble/trouble.ts";
 import { gate, nothing } from "../../../reconciler/deletion/gate.ts";
+import { asRemark } from "../../../reconciler/pass/findings.ts";
 import type { Act } from "../../for-steps/act.ts";
 import { apps, names } from "../../for-steps/names.ts";
 import { done, doneFor, type StepResult } from "../../for-steps/outcome.ts";
@@ -66,17 +67,18 @@ export async function removeFormerStores(
   for (const job of jobs.filter((each) => isObsolete(world, each, removable)))
     await deleteStored(act.kube, Job, job, { propagationPolicy: "Background" });
   const remarks = jobs.flatMap((job) => remarksOnKept(world, job));
-  if (removable === undefined) return { outcome: done, remarks };
+  if (removable === undefined) return { outcome: done, findings: remarks.map(asRemark) };
 
   const due = chooseDueNodes(world, jobs);
   const rejected = due.length === 0 ? [] : await startJobs(world, act, removable.fsid, due);
-  if (rejected === "unanswered") return { outcome: doneFor(unansweredAgainMs), remarks };
+  if (rejected === "unanswered")
+    return { outcome: doneFor(unansweredAgainMs), findings: remarks.map(asRemark) };
   const failing = jobs.flatMap((job) => {
     const trouble = jobEnd(job, "Failed") && jobTrouble(world, job, versionFields);
     return trouble ? [{ object: `Job ${job.metadata.name}`, trouble }] : [];
   });
   const failures = explainFailures([...rejected, ...failing], world.now);
-  return { outcome: done, remarks: [...remarks, ...failures] };
+  return { outcome: done, findings: [...remarks, ...failures].map(asRemark) };
 }
 
 function observeFromPass(

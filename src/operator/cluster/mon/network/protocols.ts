@@ -1,6 +1,7 @@
 import { clientsOfMsgr1, reconnectMs, setMonAddresses } from "../../../ceph/commands/mon.ts";
 import { formatMonHost, monAddressAt, msgr2Port } from "../../../ceph/mon-host.ts";
 import { requestedMonPort } from "../../../daemons/msgr2-only.ts";
+import { asRemark } from "../../../reconciler/pass/findings.ts";
 import { recheck } from "../../../reconciler/pass/outcome.ts";
 import type { Act } from "../../for-steps/act.ts";
 import type { StepResult } from "../../for-steps/outcome.ts";
@@ -33,11 +34,14 @@ export async function ensureProtocols(
   // the changed mon leaves the quorum until its Pod has the new ports: one of two mons would take
   // the quorum with it
   if (mons.placed.length === 2)
-    return { outcome: done, remarks: [explainProtocols({ type: "twoMons" })] };
+    return { outcome: done, findings: [asRemark(explainProtocols({ type: "twoMons" }))] };
   if (port === msgr2Port) {
     const clients = await clientsOfMsgr1(act.ceph, [...quorum.inQuorum]);
     if (clients.length > 0)
-      return { outcome: done, remarks: [explainProtocols({ type: "oldClients", clients })] };
+      return {
+        outcome: done,
+        findings: [asRemark(explainProtocols({ type: "oldClients", clients }))],
+      };
     // once a mon has lost the port, this was checked
     if (quorum.ageMs < reconnectMs && mons.placed.every((mon) => mon.port !== port))
       return {

@@ -11,6 +11,7 @@ import type { Observed } from "./observe.ts";
 import { isOperatorStarting } from "./planned-work.ts";
 import type { Problem } from "./problem.ts";
 import { awaitedImageProblems } from "./problems/awaited-images.ts";
+import { awaitedRequestProblems } from "./problems/awaited-requests.ts";
 import { clusterProblems, gapProblems, oldHealthProblems } from "./problems/blind-spots.ts";
 import { cephProblems } from "./problems/ceph.ts";
 import { obstaclesOf } from "./problems/ceph-faults.ts";
@@ -280,6 +281,11 @@ export const finders: readonly Finder[] = [
   {
     name: "daemons that wait for their image",
     find: ({ seen, states }) => awaitedImageProblems(seen, states),
+    follows: ["operator"],
+  },
+  {
+    name: "requests that the operator has yet to see",
+    find: ({ seen, states }) => awaitedRequestProblems(seen, states),
     follows: ["operator"],
   },
   {

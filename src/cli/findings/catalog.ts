@@ -57,6 +57,12 @@ export const catalog = {
       remedy:
         "If Rook is the operator, fix the cause that the command shows, and restart the operator. If Jackdaw is the operator, wait.",
     },
+    RequestPending: {
+      meaning:
+        "An annotation asks the operator to replace a mon, or to replace or remove an OSD, but the CephCluster is still Ready.",
+      remedy:
+        "Wait a few seconds. If the problem remains, check that the operator runs, and read the CephCluster's status message.",
+    },
     Recovering: {
       meaning: "`jackdaw recover` has begun a recovery, and has stopped daemons for it.",
       remedy:

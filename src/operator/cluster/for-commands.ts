@@ -21,6 +21,7 @@ export {
   kernelOf,
   nodesWithOldKernels,
 } from "./for-steps/old-kernels.ts";
+export { requestsReplacement } from "./mon/observe.ts";
 export { explainMonExit, storeAnswerOf } from "./mon/pod/explain-exit.ts";
 export { type DeviceOwners, observeOwners, withOwners } from "./osd/devices/device-owners.ts";
 export { explainRefusal, explainRefusalOfClaim } from "./osd/devices/device-refusal.ts";
@@ -29,6 +30,7 @@ export { helpWithLostNode } from "./osd/explain.ts";
 export { sayMissingNodes } from "./osd/explain-devices.ts";
 export { explainOsdExit, withoutRemoval } from "./osd/explain-exit.ts";
 export { refusedIn, withLostOsds } from "./osd/inspect.ts";
+export { requestOn } from "./osd/removal/request.ts";
 export { begunRemovals } from "./osd/removal/wipe-job.ts";
 export { prepareFields, versionFields } from "./pods/daemon-types.ts";
 export { crushName } from "./storage/crush-name.ts";

@@ -334,7 +334,7 @@ function hostnameAt(nodes: MonObjects["nodes"], address: string | undefined): st
 }
 
 /** A mon that a user has scaled to 0 stays as it is, whatever its annotation says. */
-function requestsReplacement(deployment: Stored<Deployment> | undefined): boolean {
+export function requestsReplacement(deployment: Stored<Deployment> | undefined): boolean {
   if (deployment === undefined || heldBy(deployment) === "scale") return false;
   const value = deployment.metadata.annotations?.[replaceMonAnnotation];
   return value === monConfirmation(monOf(deployment));

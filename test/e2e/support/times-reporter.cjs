@@ -1,5 +1,6 @@
 // With E2E_TIMES set, ends a run with two tables: how long each case took, and whether each file
 // has passed, failed or not run.
+const { writeSync } = require("node:fs");
 const path = require("node:path");
 
 const seconds = (ms) => `${((ms ?? 0) / 1000).toFixed(1)} s`.padStart(9);
@@ -32,7 +33,7 @@ module.exports = class TimesReporter {
     this.hasShownNothing = numPassedTests === 0;
     const files = testResults.toSorted((a, b) => a.testFilePath.localeCompare(b.testFilePath));
     const lines = [...files.flatMap(timesOf), "", ...files.map(verdictOf)];
-    process.once("exit", () => process.stdout.write(`\n${lines.join("\n")}\n`));
+    process.once("exit", () => writeSync(1, `\n${lines.join("\n")}\n`));
   }
 
   /** Jest would exit with 0 after a run that has skipped everything. */

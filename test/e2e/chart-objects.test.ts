@@ -78,7 +78,7 @@ describe("the objects of the chart rook-ceph-cluster", () => {
       expect(objects["CephCluster home"]).toMatchObject({
         metadata: { labels: { team: "storage" }, annotations: { contact: "storage" } },
         spec: {
-          cephVersion: { image: "quay.io/ceph/ceph:v20.2.6", imagePullPolicy: "Always" },
+          cephVersion: { image: "quay.io/ceph/ceph:v20.2.5", imagePullPolicy: "Always" },
           monitoring: {
             enabled: true,
             interval: "15s",

@@ -116,9 +116,11 @@ describe("the profile for small nodes", () => {
       await loadResources(),
     );
 
+    // nothing in a file of values names its chart
+    const guess = { message: expect.stringContaining("has assumed rook-ceph-cluster") };
     expect(result).toMatchObject({
       findings: [],
-      unchecked: [],
+      unchecked: file.startsWith("charts/") ? [guess] : [],
       clusters: [{ name: "rook-ceph" }],
     });
   });

@@ -78,7 +78,7 @@ describe("the embedded cluster, with kubectl", () => {
       /1\/1 +Running +0 +\d+s +10\.244\.\S+ +node1/,
     );
     expect(await demo.kubectl(["get", "nodes"])).toMatch(/node3 +Ready/);
-    expect(await demo.kubectl(["get", "obc"])).toMatch(/photos +Bound +\S+ +True/);
+    expect(await demo.kubectl(["get", "obc"])).toMatch(/photos +ceph-bucket +Bound +\S+ +True/);
   });
 
   test("describe tells spec, conditions and events", async () => {

@@ -170,7 +170,7 @@ test("init writes a project that installs, passes its tests, and runs on a simul
     await kubectl("apply -f example.yaml");
     await kubectl("wait --for=condition=Ready memcached/sessions --timeout=60s");
 
-    await packed.do(`cd shop && echo 'console.log("has reloaded");' >>operator.ts`);
+    await packed.do(`cd shop && echo 'console.error("has reloaded");' >>operator.ts`);
     await dev.until("has reloaded");
     await packed.do(
       `cd shop && node main.ts crds | '${testCluster.hyperkube}' kubectl --kubeconfig dev.kubeconfig apply -f -`,

@@ -49,8 +49,8 @@ import { withAttachments } from "./attachments.ts";
 import { blockedClients, nodesWithoutSession, rootOf } from "./ceph-clients.ts";
 import { hangs, withDriverErrors } from "./driver-logs.ts";
 import { type Login, loginIn, secretFor, secretOf } from "./logins.ts";
+import { observeSpace, type Space } from "./observe-space.ts";
 import { refusalOfClaim } from "./refused-claims.ts";
-import { observeSpace, type Space } from "./space.ts";
 import {
   attachedTo,
   claimWaits,

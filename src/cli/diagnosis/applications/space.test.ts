@@ -8,7 +8,7 @@ const subject = { kind: "Pod", namespace: "shop", name: "app-0" } as const;
 const mib = 2 ** 20;
 
 /** The status of a running Pod, whose kubelet gives this answer. */
-async function statusWith(answer: object | Error, allowVolumeExpansion = true, claimStatus = {}) {
+async function statusWith(answer: object, allowVolumeExpansion = true, claimStatus = {}) {
   const { kube, addPod, attach, look } = await applicationScene();
   await kube.mergePatch(StorageClass, { name: "block" }, { allowVolumeExpansion });
   const claim = { namespace: "shop", name: "db" };

@@ -12,7 +12,7 @@ import { fitsNoNode, sayAffinity } from "../volume-affinity.ts";
 import { becauseOn, type LinkName, nodeNameOf, parametersOf } from "./cause.ts";
 import { isOn, rootOf } from "./ceph-clients.ts";
 import { causeOf } from "./problems.ts";
-import { fillOf, saySpace } from "./space.ts";
+import { fillOf, isReadOnly, saySpace } from "./space.ts";
 import { isUnwell } from "./unready-pods.ts";
 import { attachedTo, isDue, isMounting, pathOf, type Stage, usesClaim, volumeOf } from "./waits.ts";
 
@@ -180,7 +180,8 @@ function spaceLink({ applications }: Observed, volume: Stored<PersistentVolume>)
   const space = applications.space.get(claimPathOf(volume));
   if (space === undefined) return open("Space", "not checked");
   if ("failure" in space) return open("Space", `not checked: ${space.failure}`);
-  return (fillOf(space.value) === "full" ? broken : ok)("Space", saySpace(space.value));
+  const isFull = fillOf(space.value) === "full" && !isReadOnly(volume);
+  return (isFull ? broken : ok)("Space", saySpace(space.value));
 }
 
 function clientLink(

@@ -1,6 +1,7 @@
 // When a volume counts as full, and what helps.
 
 import {
+  type PersistentVolume,
   type PersistentVolumeClaim,
   parseQuantity,
   type Stored,
@@ -23,6 +24,10 @@ export function fillOf({ used, free, isOutOfInodes }: Space): "full" | "nearlyFu
   return free <= size / 10 ? "nearlyFull" : "ok";
 }
 
+/** Nobody writes to such a claim or volume, so it may be full. */
+export const isReadOnly = ({ spec }: PersistentVolumeClaim | PersistentVolume): boolean =>
+  spec?.accessModes?.every((mode) => mode === "ReadOnlyMany") === true;
+
 /** `92% used, 80 MiB free`, with the percentage of `df`. */
 export function saySpace({ used, free, isOutOfInodes }: Space): string {
   const percent = Math.ceil((100 * used) / (used + free));
@@ -37,8 +42,7 @@ export function spaceProblems(seen: Observed): Problem[] {
     const claim = seen.csi.claims.find((each) => pathOf(each) === path);
     if (space === undefined || claim === undefined) continue;
     const fill = fillOf(space);
-    const isReadOnly = claim.spec?.accessModes?.every((mode) => mode === "ReadOnlyMany");
-    if (fill === "ok" || isReadOnly) continue;
+    if (fill === "ok" || isReadOnly(claim)) continue;
 
     problems.push({
       severity: fill === "full" ? "fault" : "warning",

@@ -7,7 +7,7 @@ import {
   requestOn,
   requestsReplacement,
 } from "../../../operator/cluster/for-commands.ts";
-import { doNotReconcileLabel } from "../../../operator/daemons/labels.ts";
+import { isUnmanaged } from "../../../operator/daemons/pod/asleep.ts";
 import { sayObjects } from "../../../operator/text.ts";
 import { isRook } from "../../rules/operator.ts";
 import type { Observed } from "../observe.ts";
@@ -16,8 +16,8 @@ import type { ObjectState } from "./object-states.ts";
 
 /** `replace osd.1`; undefined without a valid request. */
 function requestOf(deployment: Stored<Deployment>): string | undefined {
+  if (isUnmanaged(deployment)) return undefined;
   const { labels } = deployment.metadata;
-  if (labels?.[doNotReconcileLabel] !== undefined) return undefined;
   if (requestsReplacement(deployment)) return `replace mon ${labels?.["mon"]}`;
   const osd = osdOfDeployment(deployment);
   const goal = osd && requestOn(deployment, osd).goal;

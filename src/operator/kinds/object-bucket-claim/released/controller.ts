@@ -25,11 +25,14 @@ function subjectsOf(record: Stored<ObjectBucket>): string[] {
   if (released === undefined) return [];
   return [
     `bucket ${released.bucket}`,
-    `claims of ${released.claim.namespace}`,
+    `claim ${released.claim.uid}`,
     `class ${record.spec.storageClassName}`,
     `cluster ${released.store.namespace}`,
   ];
 }
+
+/** A guest's claim names no bucket itself: its StorageClass does. */
+const bucketOfGuests = ({ parameters }: StorageClass) => `bucket ${parameters?.["bucketName"]}`;
 
 /**
  * Adds the controller of the ObjectBuckets that deleted claims have left. It has no interval: a pass
@@ -41,6 +44,7 @@ export function addReleasedBucketController(
   watchNamespace: string | undefined,
 ): ControllerHandle {
   const index = manager.index(ObjectBucket, subjectsOf);
+  const classes = manager.index(StorageClass, ({ metadata }) => [metadata.name]);
   const concerning = (...subjects: string[]): Request[] =>
     subjects
       .flatMap((subject) => index.find(subject))
@@ -53,9 +57,12 @@ export function addReleasedBucketController(
       triggerViewed(
         ObjectBucketClaim,
         ({ metadata }) => [metadata.uid, metadata.generation, metadata.finalizers],
-        // a guest names no bucket itself, and only one of the same namespace ends the wait
         ({ metadata, spec }) =>
-          concerning(`claims of ${metadata.namespace}`, `bucket ${spec?.bucketName}`),
+          concerning(
+            `claim ${metadata.uid}`,
+            `bucket ${spec?.bucketName}`,
+            ...classes.find(spec?.storageClassName ?? "").map(bucketOfGuests),
+          ),
       ),
       triggerViewed(
         ObjectBucket,
@@ -65,7 +72,7 @@ export function addReleasedBucketController(
       triggerViewed(
         StorageClass,
         ({ reclaimPolicy }) => reclaimPolicy,
-        ({ metadata }) => concerning(`class ${metadata.name}`),
+        (each) => concerning(`class ${each.metadata.name}`, bucketOfGuests(each)),
       ),
       triggerViewed(
         CephCluster,

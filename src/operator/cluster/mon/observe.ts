@@ -333,9 +333,9 @@ function hostnameAt(nodes: MonObjects["nodes"], address: string | undefined): st
   return node && hostnameOf(node);
 }
 
-/** A mon that a user has scaled to 0 stays as it is, whatever its annotation says. */
+/** A mon that a user has scaled to 0 or paused stays as it is, whatever its annotation says. */
 export function requestsReplacement(deployment: Stored<Deployment> | undefined): boolean {
-  if (deployment === undefined || heldBy(deployment) === "scale") return false;
+  if (deployment === undefined || heldBy(deployment) !== undefined) return false;
   const value = deployment.metadata.annotations?.[replaceMonAnnotation];
   return value === monConfirmation(monOf(deployment));
 }

@@ -263,6 +263,15 @@ describe("the operator replaces no mon", () => {
     expect(await monsOf(world)).toMatchObject({ maxMonId: "2", monmap: "abc", quorum: "ac" });
   });
 
+  test("whose Deployment a user has paused, also on request", async () => {
+    const world = await startWith(4);
+    await change(world, Deployment, "rook-ceph-mon-b", { spec: { paused: true } });
+    await ask(world, "b");
+    await live(world, 200);
+
+    expect(await monsOf(world)).toMatchObject({ maxMonId: "2", monmap: "abc" });
+  });
+
   test("outside the public range, and says how to give it another address", async () => {
     const addressRanges = { public: ["192.0.2.2/31"] };
     const world = await startWith(3, { network: { provider: "host", addressRanges } });

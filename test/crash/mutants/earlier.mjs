@@ -204,7 +204,7 @@ export const mutants = [
     name: "goes-before-it-is-clean",
     what: "the finalizer goes before the Jobs that wipe disks have ended",
     file: "src/operator/cluster/deletion/step.ts",
-    find: 'if (outcome.state !== "done") return { state: "going", outcome, notes };',
+    find: 'if (outcome.state !== "done") return { state: "going", outcome, findings };',
     put: "",
     workload: "destroy-the-cluster",
     plan: "none",

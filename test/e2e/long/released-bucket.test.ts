@@ -89,7 +89,7 @@ describe("the bucket of a deleted claim", () => {
 
     expect(await first("! s3 ls s3://photos 2>&1")).toContain("InvalidAccessKeyId");
     expect(await kubectl(["get", "objectbuckets", "-o", "wide"])).toMatch(
-      /released-\S+ +photos +Delete +Released .* an hour after/,
+      /released-\S+ +ceph-bucket +default +first +photos +Delete +Released .* an hour after/,
     );
     const second = await claim("second");
     await second("s3 get s3://photos/photo - | cmp - /etc/hostname");

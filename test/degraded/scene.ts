@@ -182,7 +182,7 @@ export const faults = {
 
 export type Fault = keyof typeof faults;
 
-const nodesOf = (fault: Fault) => (fault === "oneOfFiveOff" ? 5 : 3);
+export const nodesOf = (fault: Fault) => (fault === "oneOfFiveOff" ? 5 : 3);
 
 /** A cluster that has had the fault for two hours. */
 export const degradedWorld = (fault: Fault): Promise<TestWorld> =>

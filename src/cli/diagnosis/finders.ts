@@ -239,8 +239,16 @@ export const finders: readonly Finder[] = [
   {
     name: "Ceph's health",
     find: ({ seen, isOperatorDown }) => cephProblems(seen, isOperatorDown),
-    explains: [...obstacles, "copies", "flags", "noSpace", "mgr", ...checkTopics("explains")],
-    follows: [...obstacles, "slow", "network", "mgr", "object", ...checkTopics("follows")],
+    explains: [
+      ...obstacles,
+      "copies",
+      "flags",
+      "noSpace",
+      "mgr",
+      "node",
+      ...checkTopics("explains"),
+    ],
+    follows: [...obstacles, "slow", "network", "mgr", "object", "node", ...checkTopics("follows")],
   },
   {
     name: "daemons that wait for Ceph",

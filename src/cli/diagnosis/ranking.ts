@@ -6,7 +6,8 @@
 // 3. A cause is as severe as its worst effect, apart from the effects that its work always has.
 // 4. Work with such a worse effect is no longer planned, and its remedy is not to wait. The
 //    remedy of stalled work has its own steps first, and then those of an equally severe effect.
-// 5. Stalled work without steps of its own is an effect of a daemon that Ceph misses.
+// 5. Work that only advises waiting, or is stalled without steps of its own, is an effect of a
+//    daemon that Ceph has missed for long.
 // 6. The worst cause comes first, and gives the state.
 //
 // planned-work.ts says what counts as work, and for how long.
@@ -34,6 +35,9 @@ const rankOf = ({ severity }: { readonly severity: Severity }) => severities.ind
 /** The trouble of one application is no outage of the cluster. */
 const severityOf = ({ severity, isOfTenant }: Problem): Severity =>
   isOfTenant && severity === "outage" ? "fault" : severity;
+
+const advisesWaiting = ({ help }: Problem): boolean =>
+  help.some(({ commands }) => commands === helpToWait.commands);
 
 /** Rule 1. */
 function isEffectOf({ cause, severity, topics }: OpenGroup, problem: Problem): boolean {
@@ -66,9 +70,8 @@ function withUrgency({ severity, cause, effects }: ProblemGroup): Problem {
     const steps = new Set([...(cause.ownHelp ?? []), ...(clue?.help ?? []), ...cause.help]);
     return { ...cause, help: [...steps] };
   }
-  const advisesWaiting = cause.help.some(({ commands }) => commands === helpToWait.commands);
   const worst = [cause, ...effects].find((each) => each.severity === severity) ?? cause;
-  return advisesWaiting ? { ...cause, help: worst.help, fallback: worst.fallback } : cause;
+  return advisesWaiting(cause) ? { ...cause, help: worst.help, fallback: worst.fallback } : cause;
 }
 
 /** Rule 5. */
@@ -77,8 +80,8 @@ function withCauseOfStall(group: ProblemGroup): ProblemGroup {
   const absence = effects.find(
     (each) => each.code === "DaemonNotInCeph" && each.severity === "fault",
   );
-  const hasOwnHelp = (cause.ownHelp ?? []).length > 0;
-  if (cause.isStalled !== true || hasOwnHelp || absence === undefined) return group;
+  const hasNoStep = cause.isStalled ? (cause.ownHelp ?? []).length === 0 : advisesWaiting(cause);
+  if (!hasNoStep || absence === undefined) return group;
   const others = effects.filter((each) => each !== absence);
   return { severity, cause: absence, effects: [cause, ...others] };
 }

@@ -44,7 +44,7 @@ export const lostMs = 300_000;
 /** Milliseconds within which a mon that has started joins the quorum. */
 const monStartMs = 120_000;
 /** Milliseconds within which Kubernetes notices a lost node; its default is 50 s. */
-const noticeMs = 90_000;
+const noticeMs = 60_000;
 /** Milliseconds within which the kubelet of a node that is alive renews its Lease. */
 const renewalMs = 15_000;
 /**
@@ -121,10 +121,22 @@ function restartsOf({ restarting }: Observed, { type, id }: Mentioned): Topic[] 
   return labelled(pods, "ceph_daemon_type", type).map(topicOfObject);
 }
 
+/** The node on which all these daemons run; undefined if they run on several. */
+function sharedNode(around: Surroundings, daemons: readonly Mentioned[]): string | undefined {
+  const [node, ...others] = new Set(daemons.map((daemon) => nodeOf(around, daemon)));
+  return others.length > 0 ? undefined : node;
+}
+
 /** ` on node3` if all these daemons run there; otherwise empty. */
 function sayNode(around: Surroundings, daemons: readonly Mentioned[]): string {
-  const [node, ...others] = new Set(daemons.map((daemon) => nodeOf(around, daemon)));
-  return node === undefined || others.length > 0 ? "" : ` on ${node}`;
+  const node = sharedNode(around, daemons);
+  return node === undefined ? "" : ` on ${node}`;
+}
+
+/** The topic of the node on which all these daemons run. */
+function nodeTopics(around: Surroundings, daemons: readonly Mentioned[]): Topic[] {
+  const node = sharedNode(around, daemons);
+  return node === undefined ? [] : [`node ${node}`];
 }
 
 const isLaggy = ({ laggy_since }: MdsInfo) => laggy_since !== undefined;
@@ -350,7 +362,8 @@ export function lostInCeph(
       since: lasts && leftAt.length > 0 ? Math.min(...leftAt) : undefined,
       evidence: formatPlaces(around, daemons),
       help: [help],
-      explains: types,
+      // several daemons of one node have the same cause as all else that fails there
+      explains: [...types, ...(lasts && daemons.length > 1 ? nodeTopics(around, daemons) : [])],
       follows: lasts ? types : [...types, ...daemons.flatMap((each) => restartsOf(seen, each))],
       ifRepeated: { severity: "fault" },
     },
@@ -378,6 +391,8 @@ export function unlistedProblems(
     ...(mgrs > 0 ? [{ type: "mgr", which: counted(mgrs, "mgr") }] : []),
     ...(mdss.length > 0 ? [{ type: "mds", which: sayObjects(mdss.map(nameOf)) }] : []),
   ];
+  // no health check mentions these MDSs, so `around` lacks their Pods
+  const ofMdss = nodeTopics({ ...around, pods: seen.workloads.pods }, mdss);
   return lacking.map(({ type, which }) => ({
     severity: "warning",
     code: "DaemonNotInCeph",
@@ -389,7 +404,7 @@ export function unlistedProblems(
       ),
     ],
     explains: [daemonTopic(type)],
-    follows: [daemonTopic(type)],
+    follows: [daemonTopic(type), ...(type === "mds" ? ofMdss : [])],
   }));
 }
 

@@ -16,13 +16,13 @@ describe("the embedded cluster, with kubectl", () => {
 
   beforeAll(async () => {
     demo = Demo.start();
-    await demo.until("Upgraded to quay.io/ceph/ceph:v20.2.5");
+    await demo.until("Upgraded to quay.io/ceph/ceph:v20.2.6");
     await demo.until("Claim photos is bound to bucket photos-");
     await demo.until("Press Ctrl-C");
   });
   afterAll(() => demo.interrupt());
 
-  test("has shown an upgrade that outlasts a deleted Pod, a killed operator and a wiped status", () => {
+  test("has shown an upgrade that outlasts a killed operator, a wiped status and a deleted Pod", () => {
     const told = demo.printed
       .split("\n")
       .filter((line) => /^ *\d+\.\ds +(user|cluster) /.test(line));
@@ -35,11 +35,11 @@ describe("the embedded cluster, with kubectl", () => {
     const order = [
       ready,
       patched,
-      deleted,
       killed,
       at(/The status is empty/),
       started,
-      at(/Upgraded to quay.io\/ceph\/ceph:v20.2.5/),
+      deleted,
+      at(/Upgraded to quay.io\/ceph\/ceph:v20.2.6/),
       at(/Claim photos is bound/),
     ];
     expect(order).toEqual(order.toSorted((a, b) => a - b));
@@ -47,7 +47,7 @@ describe("the embedded cluster, with kubectl", () => {
     // without an operator, nothing writes the status; the new one does not begin again
     expect(told[started - 1]).toContain("The status is empty");
     expect(told.slice(started).find((line) => line.includes("Updating"))).toMatch(
-      /Updating OSDs: [2-4] of 6/,
+      /Updating mons: [12] of 3/,
     );
   });
 

@@ -8,8 +8,8 @@ export const demoKey = { namespace: "rook-ceph", name: "rook-ceph" } as const;
  * end at HEALTH_ERR.
  */
 export const demoImages = {
-  old: "quay.io/ceph/ceph:v19.2.6",
-  new: "quay.io/ceph/ceph:v20.2.5",
+  old: "quay.io/ceph/ceph:v19.2.9",
+  new: "quay.io/ceph/ceph:v20.2.6",
 } as const;
 
 /** The CephCluster of the demo, as large as its nodes allow. */

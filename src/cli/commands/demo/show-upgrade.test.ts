@@ -37,7 +37,7 @@ async function play(disks: readonly string[]) {
     await world.clock.advance(1000);
   }
   const outages = messages.filter((message) => message.includes("cannot read or write"));
-  return { acts, outages, summary: summarize(await shown, "photos-1").split("\n") };
+  return { acts, messages, outages, summary: summarize(await shown, "photos-1").split("\n") };
 }
 
 test("the upgrade has two acts and no outage, and the summary says what it has outlasted", async () => {
@@ -46,11 +46,20 @@ test("the upgrade has two acts and no outage, and the summary says what it has o
   expect(acts).toEqual(["Upgrade Ceph", "Kill the operator in the middle of the upgrade"]);
   expect(outages).toEqual([]);
   expect(summary).toEqual([
-    expect.stringMatching(/^Deleted: +Pod rook-ceph-osd-1-\S+, which came back\.$/),
     expect.stringMatching(/^Killed: +the operator/),
     expect.stringMatching(/^Wiped: +the status/),
-    "Went on:  a new operator found 4 of 6 OSDs with the new image, and changed 2.",
+    "Went on:  a new operator found 2 of 11 daemons with the new image, and changed 9.",
+    expect.stringMatching(/^Deleted: +Pod rook-ceph-osd-1-\S+, which came back\.$/),
     "Done:     Ceph is upgraded and Ready, and has the bucket photos-1.",
+  ]);
+});
+
+test("an OSD that has only lost its Pod is not said to be changed", async () => {
+  const { messages } = await play(["sdb", "sdc"]);
+
+  const whileTwoAreDown = messages.filter((each) => each.includes("0 of 6 at 20.2.6, 4 of 6 up"));
+  expect([...new Set(whileTwoAreDown)]).toEqual([
+    "Updating OSDs: 0 of 6 at 20.2.6, 4 of 6 up; osd.0 is being changed",
   ]);
 });
 
@@ -58,5 +67,5 @@ test("with one OSD on each node, no Pod is deleted, because clients would wait",
   const { outages, summary } = await play(["sdb"]);
 
   expect(outages).toEqual([]);
-  expect(summary[0]).toMatch(/^Killed:/);
+  expect(summary.join()).not.toContain("Deleted:");
 });

@@ -26,20 +26,20 @@ type Killable = Pick<DemoOperator, "kill" | "start">;
 export interface UpgradeReport {
   readonly deletedPod: string | undefined;
   /**
-   * Numbers of OSDs: all, those that had the new image when the operator was killed, and those that
+   * Numbers of mons, mgrs and OSDs: all, those that had the new image when the operator was killed, and those that
    * the next operator has changed. Undefined if the user runs the operator.
    */
-  readonly takeover: Readonly<Record<"osds" | "upgraded" | "changed", number>> | undefined;
+  readonly takeover: Readonly<Record<"daemons" | "upgraded" | "changed", number>> | undefined;
 }
 
 /**
- * Upgrades Ceph like a user. It deletes a Pod when the first OSD restarts, and kills the operator at
- * half of the OSDs. Resolves when the cluster is Ready and all daemons run the new image; never if
+ * Upgrades Ceph like a user. It kills the operator at half of the mons, and deletes a Pod when the
+ * first OSD restarts. Resolves when the cluster is Ready and all daemons run the new image; never if
  * that does not happen.
  */
 export async function showUpgrade(show: UpgradeShow): Promise<UpgradeReport> {
   const { kube, store, image, operator, beginAct, tell } = show;
-  const osdCount = osdsOf(store).length;
+  const monCount = monsOf(store).length;
   const nodes = new Set(osdsOf(store).map(({ spec }) => spec?.nodeName));
   beginAct("Upgrade Ceph");
   if (nodes.size < 3)
@@ -49,12 +49,12 @@ export async function showUpgrade(show: UpgradeShow): Promise<UpgradeReport> {
   tell(`kubectl patch cephcluster rook-ceph: spec.cephVersion.image is now ${image}`);
   await kube.mergePatch(CephCluster, demoKey, { spec: { cephVersion: { image } } });
 
-  const deletedPod = await showDeletion(show);
   await when(store, () => {
-    const updated = osdsOf(store).filter((pod) => imageOf(pod) === image);
-    return updated.length >= osdCount / 2 ? {} : undefined;
+    const updated = monsOf(store).filter((pod) => imageOf(pod) === image);
+    return updated.length >= monCount / 2 ? {} : undefined;
   });
   const inherited = operator === undefined ? undefined : await showKill(operator, show);
+  const deletedPod = await showDeletion(show);
   await when(store, () =>
     isReady(store) && daemonsOf(store).every((pod) => imageOf(pod) === image) ? {} : undefined,
   );
@@ -81,7 +81,7 @@ async function showDeletion({ kube, store, image, tell }: UpgradeShow) {
 
 /**
  * Takes away the two places in which an operator could have noted how far the upgrade has come.
- * Resolves to the Deployments of the OSDs as the new operator finds them.
+ * Resolves to the daemons' Deployments as the new operator finds them.
  */
 async function showKill(operator: Killable, show: UpgradeShow): Promise<readonly Deployment[]> {
   const { kube, store, clock, beginAct, tell } = show;
@@ -91,7 +91,7 @@ async function showKill(operator: Killable, show: UpgradeShow): Promise<readonly
   tell("wipes the status of the CephCluster: nothing says how far the upgrade has come");
   await kube.mergePatch(CephCluster, demoKey, { status: null }, { subresource: "status" });
   await clock.sleep(downtimeMs);
-  const inherited = osdDeploymentsOf(store);
+  const inherited = deploymentsOf(store);
   tell("starts a new operator: it runs every step from the top, and finds what is left to do");
   operator.start();
   return inherited;
@@ -99,10 +99,10 @@ async function showKill(operator: Killable, show: UpgradeShow): Promise<readonly
 
 function takeoverOf(inherited: readonly Deployment[], { store, image }: UpgradeShow) {
   const templateOf = ({ spec }: Deployment) => JSON.stringify(spec?.template);
-  const present = new Set(osdDeploymentsOf(store).map(templateOf));
+  const present = new Set(deploymentsOf(store).map(templateOf));
   const hasImage = ({ spec }: Deployment) => spec?.template.spec?.containers[0]?.image === image;
   return {
-    osds: inherited.length,
+    daemons: inherited.length,
     upgraded: inherited.filter(hasImage).length,
     changed: inherited.filter((each) => !present.has(templateOf(each))).length,
   };
@@ -124,22 +124,24 @@ export function when<T extends object>(store: KubeStore, ask: () => T | undefine
   return answer.promise;
 }
 
+const isOfType =
+  (...types: string[]) =>
+  ({ metadata }: Pod | Deployment): boolean =>
+    types.some((type) => metadata.labels?.["app"] === `rook-ceph-${type}`);
+
+const isDaemon = isOfType("mon", "mgr", "osd");
+
 function podsOf(store: KubeStore): Pod[] {
   return store.list(store.resource(Pod), demoKey.namespace) as unknown as Pod[];
 }
 
-function osdsOf(store: KubeStore): Pod[] {
-  return podsOf(store).filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
-}
+const monsOf = (store: KubeStore) => podsOf(store).filter(isOfType("mon"));
+const osdsOf = (store: KubeStore) => podsOf(store).filter(isOfType("osd"));
+const daemonsOf = (store: KubeStore) => podsOf(store).filter(isDaemon);
 
-function osdDeploymentsOf(store: KubeStore): Deployment[] {
+function deploymentsOf(store: KubeStore): Deployment[] {
   const all = store.list(store.resource(Deployment), demoKey.namespace) as unknown as Deployment[];
-  return all.filter(({ metadata }) => metadata.labels?.["app"] === "rook-ceph-osd");
-}
-
-function daemonsOf(store: KubeStore): Pod[] {
-  const apps = ["mon", "mgr", "osd"].map((type) => `rook-ceph-${type}`);
-  return podsOf(store).filter(({ metadata }) => apps.includes(metadata.labels?.["app"] ?? ""));
+  return all.filter(isDaemon);
 }
 
 const imageOf = (pod: Pod) => pod.spec?.containers[0]?.image;

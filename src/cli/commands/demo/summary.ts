@@ -3,15 +3,15 @@ import type { UpgradeReport } from "./show-upgrade.ts";
 /** What the demo has done to the cluster, and what has become of it, one fact in a line. */
 export function summarize({ deletedPod, takeover }: UpgradeReport, bucket: string): string {
   const lines: string[] = [];
-  if (deletedPod !== undefined) lines.push(`Deleted:  Pod ${deletedPod}, which came back.`);
   if (takeover !== undefined) {
-    const { osds, upgraded, changed } = takeover;
+    const { daemons, upgraded, changed } = takeover;
     lines.push(
       "Killed:   the operator, in the middle of the upgrade, with all that it had in memory.",
       "Wiped:    the status of the CephCluster.",
-      `Went on:  a new operator found ${upgraded} of ${osds} OSDs with the new image, and changed ${changed}.`,
+      `Went on:  a new operator found ${upgraded} of ${daemons} daemons with the new image, and changed ${changed}.`,
     );
   }
+  if (deletedPod !== undefined) lines.push(`Deleted:  Pod ${deletedPod}, which came back.`);
   lines.push(`Done:     Ceph is upgraded and Ready, and has the bucket ${bucket}.`);
   return lines.join("\n");
 }

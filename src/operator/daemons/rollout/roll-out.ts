@@ -14,7 +14,7 @@ import { troubleOfWrite } from "../trouble/rejection-trouble.ts";
 import type { FitFields } from "../trouble/say-misfit.ts";
 import type { SettingFields } from "../trouble/setting-fields.ts";
 import type { Trouble, Troubled } from "../trouble/trouble.ts";
-import { decideRollout, type RolloutDecision, type RolloutState } from "./decide.ts";
+import { decideRollout, isChanged, type RolloutDecision, type RolloutState } from "./decide.ts";
 import {
   type Asking,
   isLastingRefusal,
@@ -53,7 +53,7 @@ export interface Rollout<Own> {
    * as wanted.
    */
   readonly pending: readonly string[];
-  /** Those of them that are starting or stopping, or that this pass changed. */
+  /** Those of them that have the change and are not back yet, or that this pass changed. */
   readonly moving: readonly string[];
   readonly held?: Held<Own>;
   /**
@@ -231,12 +231,15 @@ async function takeTurn<Own>(
     });
   const pending = notRolledOut(managed, states, options);
   const progress = progressOf(managed, states, options.goal);
+  const awaitsChange = new Set(states.flatMap((state) => (isChanged(state) ? [] : state.daemon)));
   const result = (held?: Held<Own>, changed: readonly string[] = []): Rollout<Own> => {
-    const moving = [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
+    const busy = [...new Set([...decision.awaited, ...decision.cure, ...changed])].filter(
       (daemon) => !rejected.has(daemon),
     );
+    // a daemon that has only lost its Pod gets the change later
+    const moving = busy.filter((daemon) => changed.includes(daemon) || !awaitsChange.has(daemon));
     const kept = [...rejected.values(), ...unfit];
-    const areOnlyRejectedLeft = kept.length > 0 && held === undefined && moving.length === 0;
+    const areOnlyRejectedLeft = kept.length > 0 && held === undefined && busy.length === 0;
     return {
       pending,
       moving,

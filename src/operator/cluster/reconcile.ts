@@ -1,3 +1,4 @@
+import type { Kind } from "../../library/kube/index.ts";
 import type { CephConnector } from "../ceph/ceph.ts";
 import type { ClusterIdentity } from "../daemons/identity.ts";
 import { checkClusterHealth } from "../reconciler/health/step.ts";
@@ -40,6 +41,7 @@ import { freeLaggyPgs } from "./osd/laggy-pgs.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
 import { checkKeyStore, checkPassphrases, ensureOsds } from "./osd/step.ts";
 import { ensureFailureReports, ensureStretchMode, ensureTiebreaker } from "./stretch/step.ts";
+import { followOtherDaemons } from "./version/other-daemons.ts";
 import { detectVersion } from "./version/step.ts";
 import { checkStoredRelease } from "./version/stored-release.ts";
 
@@ -79,7 +81,11 @@ export interface ClusterPass {
  */
 export async function reconcileCluster(
   { world, act }: Observed,
-  options: { readonly patienceMs: number; readonly connector: CephConnector },
+  options: {
+    readonly patienceMs: number;
+    readonly connector: CephConnector;
+    readonly dependentKinds: readonly Kind[];
+  },
 ): Promise<ClusterPass> {
   const { run, report, seen, results } = createClusterSteps(world, act, options);
 
@@ -168,6 +174,8 @@ export async function reconcileCluster(
   const hazards = await run("hazards in ceph", checkCephHazards, inCeph);
   report(checkKeyHazards(world, csi.found?.csi));
   await run("space", checkSpace, { ...inCeph, ...hazards.found });
+  const update = { image: versions?.image?.image, osdsAreDone, kinds: options.dependentKinds };
+  await run("other daemons", followOtherDaemons, update);
   await run("health", checkClusterHealth);
 
   const cephx = { ...generations.found, ...csi.found, ...peer.found };

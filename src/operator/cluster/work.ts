@@ -216,8 +216,8 @@ async function keepRunning(deps: OperatorDependencies, observed: Observed): Prom
   if (await hasLostStretchSpec(world, act))
     return refuse(blocked("SpecNotSupported", stretchSpecLost));
 
-  const options = { patienceMs: deps.cephPatienceMs, connector: deps.connector };
-  const pass = await reconcileCluster(observed, options);
+  const { cephPatienceMs: patienceMs, connector, dependentKinds } = deps;
+  const pass = await reconcileCluster(observed, { patienceMs, connector, dependentKinds });
   const remarks = await inputRemarks(act.kube, context, deployments);
   const ofInputs = { outcome: done, findings: remarks.map(asRemark) };
   return { ...pass, steps: [ofSpec, ...pass.steps, ofInputs] };

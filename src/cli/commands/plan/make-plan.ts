@@ -453,9 +453,9 @@ function statusOf(
 ): PlannedStatus {
   const ready = object.status?.conditions?.find(({ type }) => type === "Ready");
   const { namespace, name } = object.metadata;
+  const progressing = object.status?.conditions?.find(({ type }) => type === "Progressing");
   // the message of Ready may omit findings
-  const message =
-    (object.status?.conditions?.find(({ type }) => type === "Progressing") ?? ready)?.message ?? "";
+  const message = (progressing?.reason === ready?.reason ? progressing : ready)?.message ?? "";
   return {
     kind,
     namespace,

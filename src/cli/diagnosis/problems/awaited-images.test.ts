@@ -24,7 +24,7 @@ test("a Ready cluster is no end of the wait while MDSs and RGWs lack its image",
 
   expect(awaitedIn(await look())).toMatchObject({
     severity: "progress",
-    summary: `mds.myfs-a, mds.myfs-b and rgw.my-store still wait for the image ${image}`,
+    summary: `mds.myfs-a, mds.myfs-b and rgw.my-store have yet to run the image ${image}`,
   });
 
   await world.clock.advance(900_000);
@@ -35,6 +35,7 @@ test("a Ready cluster is no end of the wait while MDSs and RGWs lack its image",
       metadata: { labels: { [doNotReconcileLabel]: value } },
     });
   await label("true");
+  await world.reconcile(keyOf(namespace));
   expect(awaitedIn(await look())?.summary).not.toContain("mds");
 
   await label(null);

@@ -192,6 +192,11 @@ export const clusterReasons = {
     helps:
       "the message says what the update of the next OSD is waiting for. If the message describes a problem, fix it",
   },
+  UpdatingOtherDaemons: {
+    meaning:
+      "the mons, mgrs and OSDs run the new image, so the CephCluster is Ready. The daemons of other resources, such as MDSs and RGWs, are still being updated. Only the condition `Progressing` has this reason",
+    helps: "wait. The resources of these daemons say what their update is waiting for",
+  },
   StartingCrashCollectors: {
     meaning:
       "a crash collector is starting, in a new cluster or at the end of an update. If a crash collector restarts later or cannot run, the cluster is still Ready, and its status message describes the problem",

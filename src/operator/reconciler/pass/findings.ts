@@ -1,5 +1,5 @@
-// What a step reports besides its outcome. No finding changes the conditions' status or reason: its
-// severity says only where the user reads it. status/verdict.ts makes the message from them.
+// What a step reports besides its outcome. No finding changes whether an object is Ready: its
+// severity says where the user reads it. status/verdict.ts makes the message from them.
 
 import type { EventNote } from "../../../library/runtime/index.ts";
 import type { CommonEvent } from "../status/common-reasons.ts";
@@ -29,6 +29,8 @@ export type Finding<Own extends string = never> =
   | ({ readonly severity: "harm" } & Harm)
   /** A danger to data or access, with its remedy. It ends each message, and is an event `AtRisk`. */
   | { readonly severity: "warning"; readonly message: string }
+  /** Work that goes on although the object is Ready. It keeps the condition `Progressing` true. */
+  | { readonly severity: "progress"; readonly reason: string; readonly message: string }
   /** It is in the message whether or not the object is Ready. */
   | { readonly severity: "notice"; readonly message: string }
   /** It is in the message once the object is Ready. */

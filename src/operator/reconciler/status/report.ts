@@ -39,7 +39,7 @@ export async function report<T extends ManagedObject, Own extends string>(
     ...kind.traits.fieldsOf?.(verdict, result.deletion, object, result.status),
   };
   if (tellsTheSame(kind, object.status, wanted as NonNullable<T["status"]>)) return verdict;
-  const { isReady, reason, details } = verdict;
+  const { isReady, progressReason: reason, details } = verdict;
   // the rest of a status, such as the used capacity, also changes in a cluster at rest
   deps.log[isNews(object, verdict) ? "info" : "debug"](details, {
     kind: kind.kind.kind,
@@ -60,9 +60,9 @@ export async function report<T extends ManagedObject, Own extends string>(
 }
 
 /** Whether the object's last status had another reason or other findings. */
-function isNews({ status }: ManagedObject, { reason, details }: Verdict): boolean {
+function isNews({ status }: ManagedObject, { progressReason, details }: Verdict): boolean {
   const last = status?.conditions?.find(({ type }) => type === "Progressing");
-  return last?.reason !== reason || last.message !== details;
+  return last?.reason !== progressReason || last.message !== details;
 }
 
 /** The message about spec fields without effect; empty if there are no such fields. */
@@ -118,7 +118,7 @@ function commonStatus<T extends ManagedObject, Own extends string>(
   { deletion }: PassResult<Own>,
   { verdict, now }: { readonly verdict: Verdict; readonly now: number },
 ): ManagedStatus {
-  const { isReady, isProgressing, isBlocked, reason, message, details } = verdict;
+  const { isReady, isProgressing, isBlocked, reason, message, progressReason, details } = verdict;
   const observedGeneration = object.metadata.generation ?? 0;
   const ofDeletion =
     deletion === undefined ? [] : traits.deletionConditions(whoIs(object), deletion);
@@ -127,7 +127,7 @@ function commonStatus<T extends ManagedObject, Own extends string>(
     {
       type: "Progressing",
       status: isProgressing ? "True" : "False",
-      reason,
+      reason: progressReason,
       message: details,
       observedGeneration,
     },

@@ -2,7 +2,7 @@ import { redactMessage, summarizeSteps } from "../../../library/runtime/index.ts
 import { sayObjects } from "../../text.ts";
 import { type Sentence, withSeverity } from "../pass/findings.ts";
 import type { PassResult } from "../pass/pass-result.ts";
-import { formatMessage, joinFindings } from "./message.ts";
+import { cut, formatMessage, joinFindings } from "./message.ts";
 import { joinProblems } from "./sentences.ts";
 
 /** The summary of a pass for the conditions. */
@@ -16,7 +16,9 @@ export interface Verdict {
   readonly reason: string;
   /** The worst findings, usually in 200 characters. */
   readonly message: string;
-  /** The same with all findings. */
+  /** The reason of the condition `Progressing`. It differs only while a Ready object has work left. */
+  readonly progressReason: string;
+  /** The message of that condition: all findings, or else the work that is left. */
   readonly details: string;
 }
 
@@ -39,7 +41,7 @@ const usual = 200;
 const keptAfter = (harms: readonly unknown[]): number => (harms.length === 0 ? 2 : 1);
 
 /** A verdict before it has its messages. */
-type Progress = Omit<Verdict, "message" | "details"> & {
+type Progress = Omit<Verdict, "message" | "progressReason" | "details"> & {
   /** What `message` has at any length: the harms, and the findings that `keptAfter` counts. */
   readonly first: readonly string[];
   readonly further: readonly string[];
@@ -70,7 +72,11 @@ export function verdictOf(result: PassResult<string>, words: Words): Verdict {
       : join(further.slice(0, tooLong), [
           `and ${further.length - tooLong} more, see kubectl describe`,
         ]);
-  return { ...state, message, details: join(further) };
+  const [left] = state.isReady ? withSeverity(result.findings, "progress") : [];
+  if (left === undefined)
+    return { ...state, message, progressReason: state.reason, details: join(further) };
+  const details = redactMessage(cut(left.message));
+  return { ...state, isProgressing: true, message, progressReason: left.reason, details };
 }
 
 function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progress {

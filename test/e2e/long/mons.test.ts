@@ -6,7 +6,7 @@ import type {
   Node,
   Pod,
   Secret,
-} from "../../src/library/kube/kinds.ts";
+} from "../../../src/library/kube/kinds.ts";
 import {
   ceph,
   clusterName,
@@ -15,12 +15,12 @@ import {
   readCephCluster,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { restoreQuorum } from "./support/restore-quorum.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { restoreQuorum } from "../support/restore-quorum.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 // a pool of one copy is what a cluster of one OSD can have, and its owner's own choice
 const oneCopy = { osd_pool_default_size: "1", mon_warn_on_pool_no_redundancy: "false" };

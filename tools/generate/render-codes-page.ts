@@ -54,7 +54,7 @@ ${warnings.join("")}
 ## Reasons of conditions and events
 
 Each resource has the conditions \`Ready\` and \`Progressing\`. \`Ready\` means that everything matches the spec. For a CephCluster, \`Ready\` means that
-all daemons run the requested version and serve clients. While a resource is being deleted, it has up to two more conditions:
+its mons, mgrs and OSDs run the requested version and serve clients. While a resource is being deleted, it has up to two more conditions:
 the first is \`DeletionIsBlocked\`, and the second is \`Deleting\`, \`PoolDeletionIsBlocked\` or \`RadosNamespaceDeletionIsBlocked\`. The field
 \`phase\` is the same as in Rook: Ready, Progressing, Failure or Deleting.
 

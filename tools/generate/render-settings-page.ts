@@ -86,7 +86,7 @@ const ofDemo: Descriptions<keyof DemoFlags> = {
   ],
   upgrade: [
     "`yes` with the operator and up to 30 OSDs, else `no`",
-    "show an upgrade from Ceph 19.2.6 to 20.2.5, and then claim a bucket. During the upgrade, the demo deletes a Pod and kills the operator",
+    "show an upgrade from Ceph 19 to 20, and then claim a bucket. During the upgrade, the demo kills the operator and deletes a Pod",
   ],
   once: [
     "–",

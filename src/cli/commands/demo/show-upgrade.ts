@@ -129,7 +129,7 @@ const isOfType =
   ({ metadata }: Pod | Deployment): boolean =>
     types.some((type) => metadata.labels?.["app"] === `rook-ceph-${type}`);
 
-const isDaemon = isOfType("mon", "mgr", "osd");
+const daemonTypes: readonly string[] = ["mon", "mgr", "osd"];
 
 function podsOf(store: KubeStore): Pod[] {
   return store.list(store.resource(Pod), demoKey.namespace) as unknown as Pod[];
@@ -137,11 +137,11 @@ function podsOf(store: KubeStore): Pod[] {
 
 const monsOf = (store: KubeStore) => podsOf(store).filter(isOfType("mon"));
 const osdsOf = (store: KubeStore) => podsOf(store).filter(isOfType("osd"));
-const daemonsOf = (store: KubeStore) => podsOf(store).filter(isDaemon);
+const daemonsOf = (store: KubeStore) => podsOf(store).filter(isOfType(...daemonTypes));
 
 function deploymentsOf(store: KubeStore): Deployment[] {
   const all = store.list(store.resource(Deployment), demoKey.namespace) as unknown as Deployment[];
-  return all.filter(isDaemon);
+  return all.filter(isOfType(...daemonTypes));
 }
 
 const imageOf = (pod: Pod) => pod.spec?.containers[0]?.image;

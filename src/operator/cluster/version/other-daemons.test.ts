@@ -1,10 +1,13 @@
 import { expect, test } from "@jest/globals";
 import { namespace, statusScene } from "../../../../test/support/status-scene.ts";
-import { keyOf } from "../../../../test/support/store-objects.ts";
+import { keyOf, objectOf } from "../../../../test/support/store-objects.ts";
 import type { TestWorld } from "../../../../test/support/test-world.ts";
 import { Deployment, Pod } from "../../../library/kube/index.ts";
 import { CephCluster } from "../../api/ceph-cluster/ceph-cluster.ts";
 import { CephFilesystem } from "../../api/ceph-filesystem/ceph-filesystem.ts";
+import { CephNFS } from "../../api/ceph-nfs/ceph-nfs.ts";
+import { CephObjectStore } from "../../api/ceph-object-store/ceph-object-store.ts";
+import { doNotReconcileLabel } from "../../daemons/labels.ts";
 import { isReady } from "../../daemons/pod/pods.ts";
 
 const image = "quay.io/ceph/ceph:v20.2.6";
@@ -40,6 +43,26 @@ test("the CephCluster is Progressing until the MDSs and RGWs run the new image",
   expect(await imagesOfReady(world, "rgw")).toEqual([image]);
 }, 60_000);
 
+test("it is so too if the RGWs have got the image before the CephCluster is Ready", async () => {
+  const { world, kube } = await statusScene();
+  await kube.mergePatch(CephFilesystem, keyOf("myfs"), {
+    metadata: { labels: { [doNotReconcileLabel]: "true" } },
+  });
+  await kube.mergePatch(CephObjectStore, keyOf("my-store"), {
+    spec: { gateway: { instances: 3 } },
+  });
+  await world.settle();
+  world.sim.faults.onStart(({ metadata }) =>
+    metadata.labels?.["app"] === "rook-ceph-rgw"
+      ? { type: "serve", readyAfterMs: 40_000 }
+      : undefined,
+  );
+
+  await updateUntilDone(world);
+
+  expect(await imagesOfReady(world, "rgw")).toEqual([image, image, image]);
+}, 60_000);
+
 test.each([
   [
     "a file system that needs a user",
@@ -54,9 +77,11 @@ test.each([
       kube.mergePatch(Deployment, keyOf("rook-ceph-mds-myfs-a"), { spec: { paused: true } }),
   ],
 ])(
-  "it does not wait for %s",
+  "it waits neither for %s, nor for the NFS server behind that",
   async (_what, hinder) => {
-    const { world } = await statusScene();
+    const { world, kube } = await statusScene();
+    await kube.create(CephNFS, objectOf(CephNFS, "nfs", { server: { active: 1 } }));
+    await world.settle();
     await hinder(world);
 
     await updateUntilDone(world);

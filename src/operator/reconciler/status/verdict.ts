@@ -75,8 +75,14 @@ export function verdictOf(result: PassResult<string>, words: Words): Verdict {
   const [left] = state.isReady ? withSeverity(result.findings, "progress") : [];
   if (left === undefined)
     return { ...state, message, progressReason: state.reason, details: join(further) };
-  const details = redactMessage(cut(left.message));
-  return { ...state, isProgressing: true, message, progressReason: left.reason, details };
+  // `Progressing` tells of the work, so only `Ready` can have all findings
+  return {
+    ...state,
+    isProgressing: true,
+    message: join(further),
+    progressReason: left.reason,
+    details: redactMessage(cut(left.message)),
+  };
 }
 
 function progressOf(result: PassResult<string>, { done, unsaid }: Words): Progress {

@@ -8,7 +8,7 @@ import { csiDefinitions } from "../../../test/support/csi-definitions.ts";
 import { decideChecked } from "../../../test/support/decide-checked.ts";
 import { drainNode } from "../../../test/support/drain-node.ts";
 import { exampleFilesystem } from "../../../test/support/example-filesystem.ts";
-import { namespace, screen } from "../../../test/support/status-scene.ts";
+import { namespace, screen, showPgs } from "../../../test/support/status-scene.ts";
 import { keyOf, objectOf, storeSpec } from "../../../test/support/store-objects.ts";
 import { createTestWorld, type TestWorld } from "../../../test/support/test-world.ts";
 import { CustomResourceDefinition, Deployment, Node } from "../../library/kube/index.ts";
@@ -131,6 +131,31 @@ describe("an installation raises no alarm", () => {
     expect(refusals).toBeGreaterThan(12);
   });
 });
+
+test.each([
+  ["undersized+peered", 5, "progress"],
+  ["undersized+peered", 90, "outage"],
+  ["undersized+degraded+peered", 5, "outage"],
+])(
+  "PGs that are %s, %d s after the last OSD has come up, are %s",
+  async (state, seconds, verdict) => {
+    const world = await install();
+    const { kube, ceph, clock } = world;
+    await world.settle();
+    showPgs(world, { [state]: 1 });
+    const modified = new Date(clock.now() - seconds * 1000).toISOString().replace("Z", "000+0000");
+    ceph.surround(async ({ prefix }, run) => {
+      const answer = (await run()) as object;
+      if (prefix === "pg dump_stuck")
+        return { ...answer, stuck_pg_stats: [{ pgid: "1.0", state }] };
+      return prefix === "osd dump" ? { ...answer, modified } : answer;
+    });
+
+    const status = decideChecked(await observe({ kube, connector: ceph, clock, namespace }));
+
+    expect(status.state).toBe(verdict);
+  },
+);
 
 describe("no alarm is raised by", () => {
   const change = (spec: object) => (world: TestWorld) =>

@@ -2,14 +2,16 @@
 
 import type { CephStatus } from "../../../operator/ceph/commands/cluster.ts";
 import type { OsdUse } from "../../../operator/ceph/commands/osd.ts";
+import type { StuckPg } from "../../../operator/ceph/commands/pg.ts";
 import { hasWord, isPeering, isUnreported } from "../../../operator/ceph/pg-state.ts";
 import { visible } from "../../../operator/ceph/quote.ts";
+import { parseStamp } from "../../../operator/ceph/stamp.ts";
 import { labelled, withHostname } from "../../../operator/daemons/lookups.ts";
 import { boundTo } from "../../../operator/daemons/pod/pods.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
 import { explainFault, serveFromLastCopy } from "../../../operator/reconciler/health/explain.ts";
 import { type Fault, healthFaults } from "../../../operator/reconciler/health/faults.ts";
-import { sayAre, sayObjects } from "../../../operator/text.ts";
+import { plural, sayAre, sayObjects } from "../../../operator/text.ts";
 import type { Code } from "../../findings/catalog.ts";
 import { type Severity } from "../../findings/finding.ts";
 import { adviseEdit } from "../../findings/source.ts";
@@ -35,6 +37,7 @@ import {
   helpWithFilling,
   keepRemoved,
   restoresAll,
+  settlingMs,
   unfinishedPeering,
 } from "./placement-groups.ts";
 
@@ -128,6 +131,15 @@ export function faultProblem(
       ? (rowOf("TOO_FEW_OSDS")?.remedy(namedBy(seen, around)) ?? [])
       : [addDomains];
   const inactivity = explainInactivity(seen, around, status, fault);
+  if (inactivity === undefined && awaitsFirstReports(seen, around, fault))
+    return {
+      code,
+      follows,
+      severity: "progress",
+      summary: `The new OSDs have yet to report the placement groups of ${plural(fault.pools.length, "pool")} ${sayObjects(fault.pools.map(visible))}`,
+      help: [helpToWait],
+      explains: ["inactive"],
+    };
   const guesses = () => (inactivity?.isAllOnCrush ? [] : helpOf(helpWithoutOsds()));
   const ownHelp = lacksOsds
     ? guesses()
@@ -150,6 +162,20 @@ export function faultProblem(
       inactivity?.help.includes(addSpace) === true && "noSpace",
     ]),
   };
+}
+
+/**
+ * Whether PGs are inactive only by reports from before their OSDs were up. A PG that lacks OSDs is
+ * also degraded if it has any object, so these have never served.
+ */
+function awaitsFirstReports({ ceph, now }: Observed, around: Surroundings, fault: Fault): boolean {
+  if (fault.code !== "inactive" || ceph.type !== "answered") return false;
+  const { inactive, status } = ceph.health;
+  const { num_osds, num_up_osds } = status.osdmap;
+  const isEmpty = ({ state }: StuckPg) =>
+    hasWord(state, "undersized") && !hasWord(state, "degraded");
+  const hasJustChanged = now - (parseStamp(around.osdMap?.modified ?? "") ?? 0) < settlingMs;
+  return num_osds > 0 && num_up_osds === num_osds && hasJustChanged && inactive.every(isEmpty);
 }
 
 /**

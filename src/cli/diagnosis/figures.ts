@@ -132,11 +132,13 @@ function roomIn(space: RoomFacts): Figures["room"] {
 export function daemonFigures(seen: Observed): Pick<Figures, "daemons" | "versions" | "update"> {
   const { deployments, ceph } = seen;
   const status = ceph.type === "answered" ? ceph.health.status : undefined;
+  const fsmap = status?.fsmap;
   // a daemon may run and still not serve
   const serving: Readonly<Record<string, number | undefined>> = {
     mon: status?.quorum.length,
     mgr: status && Number(status.mgrmap.available) + status.mgrmap.num_standbys,
     osd: status?.osdmap.num_up_osds,
+    mds: fsmap?.by_rank && fsmap.by_rank.length + (fsmap["up:standby"] ?? 0),
     rgw: status && listedGateways(status)?.length,
   };
   const labelOf = ({ metadata }: Deployment) => metadata.labels?.[cephVersionLabel];

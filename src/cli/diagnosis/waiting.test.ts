@@ -160,16 +160,19 @@ describe("a mon that Ceph misses, although its Pod is ready,", () => {
   });
 });
 
-test("the header counts only the mgrs and RGWs that Ceph has", async () => {
+test("the header counts only the mgrs, MDSs and RGWs that Ceph has", async () => {
   const { world, look } = await statusScene();
-  expect(screen(await look())).toMatch(/mgr 2\/2.* rgw 1\/1/);
+  expect(screen(await look())).toMatch(/mgr 2\/2.* mds 2\/2, rgw 1\/1/);
   world.ceph.surround(async ({ prefix }, run) => {
     const answer = (await run()) as CephStatus;
     const mgrmap = { ...answer.mgrmap, num_standbys: 0 };
-    return prefix === "status" ? { ...answer, mgrmap, servicemap: { services: {} } } : answer;
+    const fsmap = { by_rank: answer.fsmap?.by_rank?.slice(0, 1) };
+    return prefix === "status"
+      ? { ...answer, mgrmap, fsmap, servicemap: { services: {} } }
+      : answer;
   });
 
-  expect(screen(await look())).toMatch(/mgr 1\/2.* rgw 0\/1/);
+  expect(screen(await look())).toMatch(/mgr 1\/2.* mds 1\/2, rgw 0\/1/);
 });
 
 test("the remedy of stalled work begins with that of its effect", async () => {

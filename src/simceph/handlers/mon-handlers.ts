@@ -221,15 +221,14 @@ function servicesOf(gateways: readonly string[]): unknown {
 }
 
 function fsSummary({ fsMap, createdAt }: SimState): unknown {
-  const ranked = fsMap.mdss.filter(({ rank, state }) => rank >= 0 && state !== "standby-replay");
+  const withRank = fsMap.mdss.filter(({ rank }) => rank >= 0);
+  const up = withRank.filter(({ state }) => state !== "standby-replay").length;
   const first = [...fsMap.filesystems.values()][0];
   return {
     epoch: fsMap.epoch,
     btime: stamp(createdAt),
-    ...(first === undefined
-      ? {}
-      : { id: first.id, up: ranked.length, in: first.ranks.size, max: first.maxMds }),
-    by_rank: ranked.map(({ filesystem, rank, name, state, gid }) => ({
+    ...(first === undefined ? {} : { id: first.id, up, in: first.ranks.size, max: first.maxMds }),
+    by_rank: withRank.map(({ filesystem, rank, name, state, gid }) => ({
       filesystem_id: fsMap.filesystems.get(filesystem ?? "")?.id,
       rank,
       name,

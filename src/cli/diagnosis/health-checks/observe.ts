@@ -140,7 +140,7 @@ export async function observeChecks(
 }
 
 /** Whether an MDS has a rank in any file system. */
-function hasRanks(status: CephStatus & { readonly fsmap?: { readonly by_rank?: unknown[] } }) {
+function hasRanks(status: CephStatus) {
   return (status.fsmap?.by_rank ?? []).length > 0;
 }
 

@@ -40,6 +40,11 @@ export interface CephStatus {
     readonly modules: readonly string[];
     readonly services: Readonly<Record<string, string>>;
   };
+  readonly fsmap?: {
+    /** The MDSs that have a rank, or follow one as its standby-replay. */
+    readonly by_rank?: readonly unknown[];
+    readonly "up:standby"?: number;
+  };
   /** The mgr drops a daemon from this map a minute after its last report. */
   readonly servicemap?: {
     readonly services?: {

@@ -118,6 +118,25 @@ describe("an installation raises no alarm", () => {
     expect(await alarmsUntilDone(world)).toEqual([]);
   });
 
+  test("while the status of a store is from before the last OSD, but only for a minute", async () => {
+    const world = await install();
+    const { kube, ceph, clock } = world;
+    const look = async () =>
+      decideChecked(await observe({ kube, connector: ceph, clock, namespace }));
+    const storeWaits = async () =>
+      (await world.conditionOf(CephObjectStore, "my-store", "Ready"))?.reason ===
+      "NotEnoughDomains";
+    while ((await world.cluster()).status?.phase !== "Ready") {
+      await world.reconcile(keyOf(namespace));
+      if (!(await storeWaits())) await world.reconcileOthers();
+      await clock.advance(1000);
+    }
+
+    expect((await look()).state).toBe("progress");
+    await clock.advance(60_000);
+    expect((await look()).state).toBe("fault");
+  });
+
   test("while the mons still refuse the keys of the CSI drivers", async () => {
     const world = await install();
     let refusals = 0;

@@ -79,6 +79,16 @@ function meaningOf({ definition, reason }: ObjectState): Meaning | undefined {
   return meanings[reason];
 }
 
+/**
+ * Whether the CephCluster has been Ready for so long that its objects have had a pass since. The first
+ * pass of an object store takes many seconds, and its status is from before that.
+ */
+function isClusterDone({ cluster, now }: Observed): boolean {
+  const ready = cluster?.status?.conditions?.find(({ type }) => type === "Ready");
+  const readyMs = now - (timeOf(ready?.lastTransitionTime) ?? 0);
+  return cluster !== undefined && isWellUnderRook(cluster) && readyMs >= settlingMs;
+}
+
 /** The severity and the remedy of an object that is not Ready. */
 export function remedyOf(seen: Observed, state: ObjectState): Remedy {
   const { object } = state;
@@ -88,8 +98,7 @@ export function remedyOf(seen: Observed, state: ObjectState): Remedy {
   if (ofJob !== undefined) return ofJob;
   const meaning = meaningOf(state);
   // a pool may wait for OSDs that its spec needs, but only while the cluster is at work
-  const isClusterDone = seen.cluster !== undefined && isWellUnderRook(seen.cluster);
-  const needsUser = meaning?.severity !== undefined || (meaning?.isInSpec && isClusterDone);
+  const needsUser = meaning?.severity !== undefined || (meaning?.isInSpec && isClusterDone(seen));
   if (state.isProgressing && !needsUser) {
     const cutOff = cutOffRemedy(seen, state);
     if (cutOff !== undefined) return cutOff;

@@ -42,6 +42,8 @@ interface Follower {
   readonly turn: number;
   /** Whether its Deployment has the image. */
   readonly hasImage: boolean;
+  /** Whether a ready Pod still runs another image. */
+  readonly hasOldPod: boolean;
   /** Whether the operator leaves it as it is until a user acts. */
   readonly needsUser: boolean;
   readonly isOwnerAtWork: boolean;
@@ -80,8 +82,8 @@ async function observeFollowers(
     const daemon = findImage(deployment);
     if (daemon === undefined) continue;
     const hasImage = daemon.image === image;
-    const isOnItsWay =
-      !isServing(deployment) && (isFollowing || selectedBy(pods, deployment).some(isOld));
+    const hasOldPod = selectedBy(pods, deployment).some(isOld);
+    const isOnItsWay = !isServing(deployment) && (isFollowing || hasOldPod);
     if (hasImage && !isOnItsWay) continue;
     const owner = await ownerOf(act, deployment, kinds);
     if (owner === undefined || hasOwnImage(owner)) continue;
@@ -89,6 +91,7 @@ async function observeFollowers(
       name: `${daemon.type}.${daemon.id}`,
       turn: types.find(({ type }) => type === daemon.type)?.updateTurn ?? 0,
       hasImage,
+      hasOldPod,
       needsUser: heldBy(deployment) !== undefined || needsUser(owner),
       isOwnerAtWork: progressOf(owner)?.status === "True",
     });
@@ -102,12 +105,12 @@ async function observeFollowers(
  * not come back.
  */
 function chooseAwaited(followers: readonly Follower[]): string[] {
-  const held = followers.filter((each) => each.needsUser && !each.hasImage);
+  const held = followers.filter((each) => each.needsUser && (!each.hasImage || each.hasOldPod));
   const lastTurn = Math.min(...held.map(({ turn }) => turn));
+  const getsThere = ({ hasImage, hasOldPod, isOwnerAtWork, turn }: Follower) =>
+    hasImage ? hasOldPod || isOwnerAtWork : turn <= lastTurn;
   return followers
-    .filter(
-      (each) => !each.needsUser && (each.hasImage ? each.isOwnerAtWork : each.turn <= lastTurn),
-    )
+    .filter((each) => !each.needsUser && getsThere(each))
     .map(({ name }) => name)
     .sort();
 }

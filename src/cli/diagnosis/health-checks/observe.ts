@@ -117,11 +117,10 @@ export async function observeChecks(
       lines: [...lastCrashOf(code, crashes), ...lines],
     };
   });
+  const mayBeSettling = lacksOsds || isLaggy || health.inactive.length > 0 || has(/^PG_DEGRADED$/);
   const [scrubs, osdsChangedAt, downSince] = await Promise.all([
     observeScrubs(ceph, raised),
-    osdMap !== undefined && (lacksOsds || isLaggy || has(/^PG_DEGRADED$/))
-      ? lastChangeOf(ceph, osdMap)
-      : undefined,
+    osdMap !== undefined && mayBeSettling ? lastChangeOf(ceph, osdMap) : undefined,
     osdMap && downTimesOf(ceph, osdMap),
   ]);
   const facts = { raised, osdMap, osdsChangedAt, crush, fsMap, scrubs, use, isBalancerOn: isOn };

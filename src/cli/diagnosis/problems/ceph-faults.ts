@@ -5,7 +5,6 @@ import type { OsdUse } from "../../../operator/ceph/commands/osd.ts";
 import type { StuckPg } from "../../../operator/ceph/commands/pg.ts";
 import { hasWord, isPeering, isUnreported } from "../../../operator/ceph/pg-state.ts";
 import { visible } from "../../../operator/ceph/quote.ts";
-import { parseStamp } from "../../../operator/ceph/stamp.ts";
 import { labelled, withHostname } from "../../../operator/daemons/lookups.ts";
 import { boundTo } from "../../../operator/daemons/pod/pods.ts";
 import { type Advice, advise, command } from "../../../operator/daemons/trouble/advice.ts";
@@ -133,7 +132,7 @@ export function faultProblem(
   const inactivity = explainInactivity(seen, around, status, fault);
   if (inactivity === undefined && awaitsFirstReports(seen, around, fault))
     return {
-      code,
+      code: "PlacementGroupsPeering",
       follows,
       severity: "progress",
       summary: `The new OSDs have yet to report the placement groups of ${plural(fault.pools.length, "pool")} ${sayObjects(fault.pools.map(visible))}`,
@@ -174,7 +173,7 @@ function awaitsFirstReports({ ceph, now }: Observed, around: Surroundings, fault
   const { num_osds, num_up_osds } = status.osdmap;
   const isEmpty = ({ state }: StuckPg) =>
     hasWord(state, "undersized") && !hasWord(state, "degraded");
-  const hasJustChanged = now - (parseStamp(around.osdMap?.modified ?? "") ?? 0) < settlingMs;
+  const hasJustChanged = now - (around.osdsChangedAt ?? 0) < settlingMs;
   return num_osds > 0 && num_up_osds === num_osds && hasJustChanged && inactive.every(isEmpty);
 }
 

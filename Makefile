@@ -138,9 +138,9 @@ test-python: install ## runs the tests of the Pods' Python with the first python
 	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --runTestsByPath $(python_tests)
 
 .PHONY: crash
-crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties; ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates by the commit's day), EVERY=1 every fault at each answer and each change
+crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties (fewer with SHARE); ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates by the commit's day), EVERY=1 every fault at each answer and each change
 	@node $(crash_heap) --enable-source-maps build/crash.mjs $(crash_options)
-	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs 150 --seed 20261123)
+	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs $(if $(SHARE),25,150) --seed 20261123)
 
 .PHONY: crash-coverage
 crash-coverage: build/crash.mjs ## records for `make crash-changed` which functions each workload executes under faults; SHARE=25 is quicker, and misses rare paths

@@ -44,6 +44,15 @@ jobs:
         with:
           node-version-file: .node-version
       - run: make mutants
+  properties:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: make properties ARGS="--runs 150 --seed 20261123"
   degraded:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -64,7 +64,7 @@ describe(".ci/run", () => {
 
   test("runs everything without an argument, removes the cluster, and ends with the sum", () => {
     const { status, calls, sum } = run("");
-    const crash = "make crash SHARE=120 TURN=commit";
+    const crash = "make crash SHARE=360 TURN=commit";
 
     expect({ status, sum }).toEqual({ status: 0, sum: "12 passed, 0 failed" });
     // the crash plans run at the same time as the end-to-end tests
@@ -73,7 +73,7 @@ describe(".ci/run", () => {
       "make test",
       "make test-rest",
       "make test-python",
-      "make mutants SHARE=40 TURN=commit",
+      "make mutants SHARE=80 TURN=commit",
       "make --silent build/crash.mjs build/properties.mjs",
       "make e2e",
       "cluster down --purge",

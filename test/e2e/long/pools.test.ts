@@ -1,17 +1,17 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { CephBlockPool } from "../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
-import type { CephBlockPoolRadosNamespace } from "../../src/operator/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
+import type { CephBlockPool } from "../../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
+import type { CephBlockPoolRadosNamespace } from "../../../src/operator/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import {
   ceph,
   createCephCluster,
   deployToolbox,
   toolbox,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, getObject, kubectl } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, getObject, kubectl } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 type Spec = CephBlockPool["spec"];
 

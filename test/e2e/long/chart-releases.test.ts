@@ -1,11 +1,11 @@
 import { describe, expect, jest, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import type { KubeObject } from "../../src/library/kube/object.ts";
-import { whenCrdsAreEstablished } from "./support/established.ts";
-import { eventually } from "./support/eventually.ts";
-import { chart, helmVersions } from "./support/helm.ts";
-import { type HelmBench, withHelmBench } from "./support/helm-bench.ts";
-import { namespace } from "./support/operator.ts";
+import type { KubeObject } from "../../../src/library/kube/object.ts";
+import { whenCrdsAreEstablished } from "../support/established.ts";
+import { eventually } from "../support/eventually.ts";
+import { chart, helmVersions } from "../support/helm.ts";
+import { type HelmBench, withHelmBench } from "../support/helm-bench.ts";
+import { namespace } from "../support/operator.ts";
 
 // the tests run at once, each with an API server, in the CPU time that the test cluster leaves
 jest.setTimeout(900_000);

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Secret } from "../../src/library/kube/kinds.ts";
-import type { KubeObject } from "../../src/library/kube/object.ts";
-import type { CephFilesystemSubVolumeGroup } from "../../src/operator/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
-import type { ClientProfile } from "../../src/operator/api/shared/client-profile.ts";
-import type { CephConnection } from "../../src/operator/csi/configure/ceph-connection.ts";
-import { doNotReconcileLabel } from "../../src/operator/daemons/labels.ts";
-import { csiDefinitions } from "../support/csi-definitions.ts";
-import { cephfsDriver, driverDefinitions } from "../support/csi-drivers.ts";
+import type { Secret } from "../../../src/library/kube/kinds.ts";
+import type { KubeObject } from "../../../src/library/kube/object.ts";
+import type { CephFilesystemSubVolumeGroup } from "../../../src/operator/api/ceph-filesystem-subvolume-group/subvolume-group.ts";
+import type { ClientProfile } from "../../../src/operator/api/shared/client-profile.ts";
+import type { CephConnection } from "../../../src/operator/csi/configure/ceph-connection.ts";
+import { doNotReconcileLabel } from "../../../src/operator/daemons/labels.ts";
+import { csiDefinitions } from "../../support/csi-definitions.ts";
+import { cephfsDriver, driverDefinitions } from "../../support/csi-drivers.ts";
 import {
   ceph,
   clusterFindings,
@@ -15,12 +15,12 @@ import {
   deployToolbox,
   promptScrubs,
   waitForReady,
-} from "./support/ceph-cluster.ts";
-import { csiClientOn } from "./support/csi-client.ts";
-import { eventually } from "./support/eventually.ts";
-import { applyObjects, getObject, kubectl, listObjects } from "./support/kubectl.ts";
-import { namespace, operator } from "./support/operator.ts";
-import { testCluster } from "./support/test-cluster.ts";
+} from "../support/ceph-cluster.ts";
+import { csiClientOn } from "../support/csi-client.ts";
+import { eventually } from "../support/eventually.ts";
+import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
+import { namespace, operator } from "../support/operator.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 const copies = { replicated: { size: 1, requireSafeReplicaSize: false }, failureDomain: "osd" };
 const inCluster = (kind: string, name: string, spec: object) =>

@@ -122,7 +122,9 @@ describe.each([
   test("loses no locked version to a client, or to the forced deletion of its claim", async () => {
     const { create, remove, pass, kube } = scene;
     const spec = claimOf("locked", { bucketObjectLock });
-    expect(await create(Claim, "apps/locked", spec, forced)).toContain(ready);
+    expect(await create(Claim, "apps/locked", spec, forced)).toBe(
+      `${ready}; the annotation rook.io/force-deletion is set: deleting this ObjectBucketClaim can destroy its data without a check; remove the annotation`,
+    );
     await withRclone("apps/locked", "locked", overwrite);
 
     expect(await withRclone("apps/locked", "locked", `! ${deleteAll} 2>&1`)).toContain(

@@ -82,9 +82,9 @@ async function observeFollowers(
     const daemon = findImage(deployment);
     if (daemon === undefined) continue;
     const hasImage = daemon.image === image;
+    if (hasImage && isServing(deployment)) continue;
     const hasOldPod = selectedBy(pods, deployment).some(isOld);
-    const isOnItsWay = !isServing(deployment) && (isFollowing || hasOldPod);
-    if (hasImage && !isOnItsWay) continue;
+    if (hasImage && !hasOldPod && !isFollowing) continue;
     const owner = await ownerOf(act, deployment, kinds);
     if (owner === undefined || hasOwnImage(owner)) continue;
     followers.push({

@@ -13,6 +13,7 @@ import { testCluster } from "../e2e/support/test-cluster.ts";
 import { cephClient } from "./ceph-client.ts";
 import { isClean, observeCeph } from "./ceph-observer.ts";
 import type { CephConfig } from "./ceph-options.ts";
+import { sparedNode } from "./daemon-pods.ts";
 import type { Figures } from "./figures.ts";
 import { type ContainerUsage, usageOf, withPeak } from "./process-usage.ts";
 import { medianOf } from "./runs.ts";
@@ -30,13 +31,13 @@ function requestFigures(scene: string, requests: readonly ApiRequest[]): Figures
 }
 
 /** The mgrs share their nodes with the MDSs, so that a node can fail with the active one of each. */
-const awayFromNode1 = {
+const awayFromSparedNode = {
   nodeAffinity: {
     requiredDuringSchedulingIgnoredDuringExecution: {
       nodeSelectorTerms: [
         {
           matchExpressions: [
-            { key: "kubernetes.io/hostname", operator: "NotIn", values: ["node1"] },
+            { key: "kubernetes.io/hostname", operator: "NotIn", values: [sparedNode] },
           ],
         },
       ],
@@ -65,7 +66,7 @@ export async function bringUp(configure: (config: CephConfig) => CephConfig): Pr
       ...cluster.spec,
       cephConfig,
       monitoring: { metricsDisabled: true },
-      placement: { mgr: awayFromNode1 },
+      placement: { mgr: awayFromSparedNode },
     },
   });
   const ready = waitForReady(600).then(() => ({

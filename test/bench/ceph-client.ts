@@ -30,15 +30,42 @@ export interface CephClient {
   start<T>(file: string, ...args: string[]): Reporter<T>;
 }
 
+/** What a client needs to be Ceph's admin. */
+export interface Access {
+  /** The addresses of the mons' Services, by the names of the mons. */
+  readonly mons: ReadonlyMap<string, string>;
+  readonly key: string;
+}
+
 /** Waits for the admin's key and the Services of three mons. */
-export async function cephClient(node = 1): Promise<CephClient> {
+export function adminAccess(): Promise<Access> {
   // each kubectl takes CPU time from the mons that are starting
-  const options = await eventually(
-    "the mons' addresses and the admin's key are there",
-    clientOptions,
-    { seconds: 180, everyMs: 1500 },
-  );
-  const env = { CEPH_ARGS: options, CEPH_CONF: "/dev/null" };
+  return eventually("the mons' addresses and the admin's key are there", readAccess, {
+    seconds: 180,
+    everyMs: 1500,
+  });
+}
+
+/**
+ * The variables for Ceph's programs. With `firstMon`, a client begins with that mon, and learns of
+ * the others from it.
+ */
+export function cephEnvironment({ mons, key }: Access, firstMon?: string): Record<string, string> {
+  const bothPorts = (address = "") => `[v2:${address}:3300,v1:${address}:6789]`;
+  // with only one mon in mon_host, the libraries ask it for the others, and then choose among all
+  const whom =
+    firstMon === undefined
+      ? `--mon-host=${[...mons.values()].map(bothPorts).join(",")}`
+      : `--mon-host-override=${bothPorts(mons.get(firstMon))}`;
+  return {
+    CEPH_ARGS: `${whom} --key=${key} --keyring=/dev/null --log-to-stderr=false`,
+    CEPH_CONF: "/dev/null",
+  };
+}
+
+/** A client on that node, once the cluster has what it needs. */
+export async function cephClient(node = 1, firstMon?: string): Promise<CephClient> {
+  const env = cephEnvironment(await adminAccess(), firstMon);
   const inNode = [`--net=/run/netns/tc-node${node}`, "chroot", testCluster.cephRoot];
   return {
     run: (...command) => run("nsenter", [...inNode, ...command], { env }),
@@ -75,12 +102,12 @@ export async function cephClient(node = 1): Promise<CephClient> {
   };
 }
 
-async function clientOptions(): Promise<string> {
+async function readAccess(): Promise<Access> {
   const services = await listObjects<Service>(namespace, "services", "app=rook-ceph-mon");
-  const addresses = services.flatMap(({ spec }) =>
-    spec?.clusterIP ? `[v2:${spec.clusterIP}:3300,v1:${spec.clusterIP}:6789]` : [],
-  );
-  if (addresses.length !== 3) throw new Error(`${addresses.length} mons have a Service`);
+  const mons = new Map<string, string>();
+  for (const { metadata, spec } of services)
+    if (spec?.clusterIP) mons.set(metadata.labels?.["ceph_daemon_id"] ?? "", spec.clusterIP);
+  if (mons.size !== 3) throw new Error(`${mons.size} mons have a Service`);
   const secret = await getObject<Secret>(namespace, "secret", "rook-ceph-mon");
-  return `--mon-host=${addresses.join(",")} --key=${atob(secret.data?.["ceph-secret"] ?? "")} --keyring=/dev/null --log-to-stderr=false`;
+  return { mons, key: atob(secret.data?.["ceph-secret"] ?? "") };
 }

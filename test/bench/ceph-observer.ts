@@ -44,6 +44,15 @@ export function observeCeph(client: CephClient): CephObserver {
   return { first, now, since, stop };
 }
 
+/** Observes Ceph for as long as the work takes. */
+export async function withObserver<T>(
+  client: CephClient,
+  work: (ceph: CephObserver) => Promise<T>,
+): Promise<T> {
+  const ceph = observeCeph(client);
+  return work(ceph).finally(ceph.stop);
+}
+
 /** Whether the three OSDs have all copies of all data. */
 export const isClean = ({ osds, pgs, clean }: CephMoment): boolean =>
   osds === 3 && pgs > 0 && clean === pgs;

@@ -1,35 +1,30 @@
-import { readFileSync } from "node:fs";
-import { parseAllDocuments } from "yaml";
 import type { ConfigSetting } from "../../src/operator/ceph/commands/config.ts";
 import { defaultOptions } from "../../src/operator/cluster/config/default-options.ts";
+import type { WantedOption } from "../../src/operator/cluster/config/wanted-options.ts";
 import { cephClient } from "./ceph-client.ts";
 
 /** The value of a CephCluster's `cephConfig`. */
 export type CephConfig = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** The options that Jackdaw gives a new cluster whose spec has this `cephConfig`. */
+export function ourDefaults(config: CephConfig): readonly WantedOption[] {
+  const osdmap = { epoch: 1, num_osds: 0, num_up_osds: 0, num_in_osds: 0, num_remapped_pgs: 0 };
+  const empty = { health: { status: "HEALTH_OK", checks: {}, mutes: [] }, osdmap } as const;
+  const named = Object.entries(config).flatMap(([section, options]) =>
+    Object.entries(options).map(([name, value]) => ({ section, name, value })),
+  );
+  return defaultOptions(empty, [], named).options;
+}
 
 /**
  * `config` with the options that Jackdaw gives a new cluster. They shorten pauses under any
  * operator, so a fair comparison gives them to all.
  */
 export function withOurDefaults(config: CephConfig): CephConfig {
-  const osdmap = { epoch: 1, num_osds: 0, num_up_osds: 0, num_in_osds: 0, num_remapped_pgs: 0 };
-  const empty = { health: { status: "HEALTH_OK", checks: {}, mutes: [] }, osdmap } as const;
-  const named = Object.entries(config).flatMap(([section, options]) =>
-    Object.entries(options).map(([name, value]) => ({ section, name, value })),
-  );
   const all = { ...config };
-  for (const { section, name, value } of defaultOptions(empty, [], named).options)
+  for (const { section, name, value } of ourDefaults(config))
     all[section] = { ...all[section], [name]: value };
   return all;
-}
-
-/** `config` with the timers of the profile for fast failover, and the defaults that suit them. */
-export function withFastFailover(config: CephConfig): CephConfig {
-  const file = new URL("../../manifests/cluster-fast-failover.yaml", import.meta.url);
-  const [cluster] = parseAllDocuments(readFileSync(file, "utf8"));
-  const profile = cluster?.toJS() as { spec: { cephConfig: CephConfig } };
-  const global = { ...config["global"], ...profile.spec.cephConfig["global"] };
-  return withOurDefaults({ ...config, global });
 }
 
 /**

@@ -1,6 +1,6 @@
 import { medianOf } from "./runs.ts";
 
-/** What one run has measured, by the title of the row. */
+/** What one scene or run has measured, by the title of the row. */
 export type Figures = Readonly<Record<string, number>>;
 
 /**
@@ -28,11 +28,30 @@ export function figuresTable(runs: ReadonlyMap<string, readonly Figures[]>): str
   return table.map((row) => `${lineOf(row).trimEnd()}\n`).join("");
 }
 
+const text = (value: number) =>
+  String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
+
 function withRange(values: readonly number[]): string {
   if (values.length === 0) return "";
-  const text = (value: number) =>
-    String(value >= 100 ? Math.round(value) : Number(value.toPrecision(value >= 10 ? 3 : 2)));
   const least = text(Math.min(...values));
   const most = text(Math.max(...values));
   return least === most ? least : `${text(medianOf(values))} (${least}–${most})`;
+}
+
+/** Lists each value of the rows that begin with `prefix`, in the order in which they were measured. */
+export function singleValues(
+  runs: ReadonlyMap<string, readonly Figures[]>,
+  prefix: string,
+): string {
+  return [...runs]
+    .flatMap(([name, all]) => {
+      const entries = all.flatMap((figures) => Object.entries(figures));
+      return [...Map.groupBy(entries, ([title]) => title)]
+        .filter(([title]) => title.startsWith(prefix))
+        .map(
+          ([title, each]) =>
+            `${name}, ${title}: ${each.map(([, value]) => text(value)).join(" ")}\n`,
+        );
+    })
+    .join("");
 }

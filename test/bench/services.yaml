@@ -1,5 +1,5 @@
 # What the benchmark's clients use: one object of each kind that the cluster's chart creates by default, and a user of the store.
-# The clients are on node1, so the MDSs and RGWs are on the other nodes, which may fail.
+# The clients are on node3, so the MDSs and RGWs are on the other nodes, which may fail.
 apiVersion: ceph.rook.io/v1
 kind: CephBlockPool
 metadata: { name: images, namespace: rook-ceph }
@@ -18,7 +18,7 @@ spec:
     placement:
       nodeAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
-          nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [node1] }] }]
+          nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [node3] }] }]
       podAntiAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
           - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: rook-ceph-mds } } }
@@ -43,7 +43,7 @@ spec:
     placement:
       nodeAffinity:
         requiredDuringSchedulingIgnoredDuringExecution:
-          nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [node1] }] }]
+          nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [node3] }] }]
 ---
 apiVersion: ceph.rook.io/v1
 kind: CephObjectStoreUser

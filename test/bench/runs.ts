@@ -1,9 +1,9 @@
 /**
- * How often a benchmark repeats its measurement: the variable RUNS, or once. Ends the process if
- * that is no number of runs.
+ * How often a benchmark repeats its measurement: the variable RUNS, or else `usual`. Ends the
+ * process if that is no number of runs.
  */
-export function runsAsked(): number {
-  const text = process.env["RUNS"] || "1";
+export function runsAsked(usual = 1): number {
+  const text = process.env["RUNS"] || String(usual);
   if (/^[1-9]\d*$/.test(text)) return Number(text);
   process.stderr.write(`RUNS is "${text}"; give a whole number from 1 on\n`);
   return process.exit(2);

@@ -74,7 +74,7 @@ describe("the operator outside the cluster", () => {
     expect(await complaintOf(file)).toBe(
       "jackdaw: Not allowed to list cephclusters.ceph.rook.io in all namespaces: " +
         'give this user a role with the verb "list" on cephclusters.ceph.rook.io. ' +
-        "With rights in one namespace, add --watch-namespace NAME.",
+        "With permissions in one namespace, add --watch-namespace NAME.",
     );
   });
 

@@ -113,7 +113,7 @@ describe.each(shapes)("a real spec with $shape", ({ number, backupHas, isFull, w
       const without = withRanks === undefined || loss === "Kubernetes" ? [] : [`fs.${withRanks}`];
       if (without.length > 0) {
         expect(await recoverIn(world)).toEqual(
-          refusalWith(`go on with --without ${without.join()}`),
+          refusalWith(`continue with --without ${without.join()}`),
         );
         // no empty one takes its place
         Object.assign(expected, {

@@ -10,7 +10,7 @@ import { wrap } from "../../src/cli/frame/terminal.ts";
 import { drawAnimation, drawScreen } from "./terminal-picture.mjs";
 
 const demoWindow = {
-  title: "make demo: the operator is killed during an upgrade of Ceph, and a new one goes on",
+  title: "make demo: the operator is killed during an upgrade of Ceph, and a new one continues",
   columns: 118,
   rows: 22,
 };

@@ -137,7 +137,7 @@ export async function unseal(given: Uint8Array, keyFile: string): Promise<Backup
     );
   if (version !== 1)
     throw new SettingsError(
-      `the backup has the format ${version}, and this release reads format 1; use the release that has written it`,
+      `the backup has the format ${version}, and this version reads format 1; use the version that has written it`,
     );
   return checked(content, "the backup");
 }

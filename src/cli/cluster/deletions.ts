@@ -89,7 +89,10 @@ export function explainDeletedClaims(
   return {
     what: `${what}, and DESTROYS the data of each when its Pod ends`,
     help: [
-      advise("restart no Pod or node, change no spec, and keep the volumes at once", ...patches),
+      advise(
+        "restart no Pod or node, change no spec, and keep the volumes immediately",
+        ...patches,
+      ),
       advise(`then create each ${createAgain}`),
     ],
   };
@@ -105,7 +108,7 @@ export function explainDeletedNamespace(namespace: string): DeletionWords {
         command`kubectl get pv`,
       ),
       advise(
-        "then save what is left, let the namespace go, and recover the cluster, as docs/recover/cancel-a-deletion.md#a-deleted-namespace describes",
+        "then save what is left, let the deletion of the namespace finish, and recover the cluster, as docs/recover/cancel-a-deletion.md#a-deleted-namespace describes",
       ),
     ],
   };

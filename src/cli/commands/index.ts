@@ -595,7 +595,7 @@ export const commands = {
         repeats: true,
         about: "only the bucket claims of this namespace, or this bucket claim",
       },
-      claim: { value: "BUCKET=NS/NAME", repeats: true, about: "the claim of a bucket" },
+      claim: { value: "BUCKET=NS/NAME", repeats: true, about: "a bucket claim" },
       "dry-run": { about: "print what it would do" },
       yes: { about: "do not ask" },
     },

@@ -21,7 +21,7 @@ export const knownRook = `1.${knownMinor}.5`;
 export function newerRookWarning(version: string): string | undefined {
   const [major = 0, minor = 0] = /^v?(\d+)\.(\d+)\./.exec(version)?.slice(1).map(Number) ?? [];
   if (major < 1 || (major === 1 && minor <= knownMinor)) return undefined;
-  return `Rook ${version} is newer than 1.${knownMinor}, the newest that this release knows; try the move with a test cluster first`;
+  return `Rook ${version} is newer than 1.${knownMinor}, the newest that this version knows; test the move with a test cluster first`;
 }
 
 /**
@@ -41,7 +41,7 @@ export function newerCsiWarning(pods: readonly Pod[], manifest: string): string 
     );
   if (newer.length === 0) return undefined;
   const images = sayObjects([...new Set(newer.map(([image]) => image))].sort());
-  return `Pods run ${images}, newer than in the manifests of this release; do not apply manifests/csi*.yaml, and give --no-csi to jackdaw manifests`;
+  return `Pods run ${images}, newer than in the manifests of this version; do not apply manifests/csi*.yaml, and give --no-csi to jackdaw manifests`;
 }
 
 /** The operator's kinds, as an API server knows them. */
@@ -98,8 +98,8 @@ export async function droppedFields(kube: KubeReader, namespace?: string): Promi
   for (const { field, objects } of (await Promise.all(ofKinds)).flat()) {
     const loss = `Jackdaw's CRDs would drop ${field} of ${objects}`;
     if (namingFields.includes(field))
-      refusals.push(`${loss}, which would then name something else in Ceph; stay with Rook`);
-    else warnings.push(`${loss}; remove the field first, or stay with Rook`);
+      refusals.push(`${loss}, which would then name something else in Ceph; keep Rook`);
+    else warnings.push(`${loss}; remove the field first, or keep Rook`);
   }
   return { warnings, refusals, unseen: unseen.sort() };
 }
@@ -109,7 +109,7 @@ export function droppedFieldWarnings(dropped: DroppedFields): readonly string[] 
   const { unseen } = dropped;
   const warnings = [...dropped.refusals, ...dropped.warnings];
   if (unseen.length === 0) return warnings;
-  const gap = `You lack the right to list some objects, so the plan has not looked at ${sayObjects(unseen, 5)}`;
+  const gap = `You do not have the permission to list some objects, so the plan has not looked at ${sayObjects(unseen, 5)}`;
   return [
     ...warnings,
     `${gap}; Jackdaw's CRDs may drop fields of theirs, so run jackdaw check as an administrator`,

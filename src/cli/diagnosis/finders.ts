@@ -213,7 +213,7 @@ export const finders: readonly Finder[] = [
     explains: ["object"],
   },
   {
-    name: "daemons that Ceph holds back",
+    name: "daemons that Ceph blocks",
     find: ({ seen }) => cephCauses(seen),
     explains: ["osd", "flags", "mds"],
     follows: ["mds", "object"],
@@ -311,7 +311,7 @@ export const finders: readonly Finder[] = [
     find: ({ seen }) => wornDiskProblems(seen),
   },
   {
-    name: "buckets of deleted claims",
+    name: "buckets of deleted bucket claims",
     find: ({ seen }) => releasedBucketProblems(seen),
   },
   {

@@ -122,11 +122,11 @@ export const catalog = {
       meaning:
         "A bucket claim was deleted with the policy `Delete`. The operator deletes its bucket with all objects an hour later.",
       remedy:
-        "To use the bucket again, [create a claim for it](../s3/buckets.md#within-the-hour-after-a-deletion) within that hour. To free its space now, [purge it](../s3/buckets.md#purge-a-bucket-immediately).",
+        "To use the bucket again, [create a bucket claim for it](../s3/buckets.md#within-the-hour-after-a-deletion) within that hour. To free its space now, [purge it](../s3/buckets.md#purge-a-bucket-immediately).",
     },
     BucketNotPurged: {
       meaning:
-        "The bucket of a deleted claim still exists, although its hour has ended. The operator cannot reach the store, or it is Rook's or a version of Jackdaw before 0.7.0.",
+        "The bucket of a deleted bucket claim still exists, although its hour has ended. The operator cannot reach the store, or it is Rook's or a version of Jackdaw before 0.7.0.",
       remedy:
         "Follow the message. If you want to keep the bucket, set the policy `Retain` in its ObjectBucket.",
     },
@@ -193,7 +193,7 @@ export const catalog = {
     },
     PodEvicted: {
       meaning:
-        "A kubelet has evicted the Pod of a daemon within the last hour, because its node lacked memory or disk space. The daemon might already be running again.",
+        "A kubelet has evicted the Pod of a daemon within the last hour, because its node ran out of memory or disk space. The daemon might already be running again.",
       remedy:
         "Free resources on that node, and give the daemons resource requests and a priority class.",
     },
@@ -206,7 +206,7 @@ export const catalog = {
     PodsRefused: {
       meaning:
         "Kubernetes refuses the Pods of a Deployment or a DaemonSet. If the Pods belong to a CSI driver, this is a fault.",
-      remedy: "Correct the policy, quota or service account that the error names.",
+      remedy: "Correct the policy, quota or service account that the error reports.",
     },
     RepeatedWarning: {
       meaning:
@@ -369,7 +369,7 @@ export const catalog = {
       meaning:
         "The OSD map has entries in `pg_upmap_primaries`, which the Ceph client in the Linux kernel ignores. Volumes that are mounted with the kernel client can therefore hang.",
       remedy:
-        "Set the balancer mode to `upmap`. Then remove each `pg_upmap_primary` entry that `ceph osd dump` lists, with the command that the message names. See also [ReadBalancer](#readbalancer).",
+        "Set the balancer mode to `upmap`. Then remove each `pg_upmap_primary` entry that `ceph osd dump` lists, with the command that the message specifies. See also [ReadBalancer](#readbalancer).",
     },
     RootsOverlap: {
       meaning:
@@ -427,17 +427,17 @@ export const catalog = {
         "For a bucket, create an ObjectBucketClaim instead of the PVC. For a volume, create the PVC again with another StorageClass.",
     },
     PoolMissing: {
-      meaning: "The StorageClass names a pool that does not exist.",
+      meaning: "The StorageClass refers to a pool that does not exist.",
       remedy:
         "Create the missing pool, or create the StorageClass again with an existing pool. Kubernetes does not let you change the parameters of a StorageClass. Existing volumes are kept when you delete the class.",
     },
     PoolErasureCoded: {
-      meaning: "The StorageClass names an erasure coded pool, which cannot contain images.",
+      meaning: "The StorageClass refers to an erasure coded pool, which cannot contain images.",
       remedy:
         "Create the class again. Set `pool` to a replicated pool, and `dataPool` to the erasure coded pool.",
     },
     FilesystemMissing: {
-      meaning: "The StorageClass names a file system that does not exist.",
+      meaning: "The StorageClass refers to a file system that does not exist.",
       remedy:
         "Create the missing file system, or create the StorageClass again with an existing file system.",
     },

@@ -55,7 +55,7 @@ export const mountEntries = {
   },
   DeviceBusy: {
     meaning: "Multipath or an old mount is using the volume's device.",
-    remedy: "Make multipath release the device, or unmount the old mount.",
+    remedy: "Make multipath detach the device, or unmount the old mount.",
   },
   KernelModuleMissing: {
     meaning: "The node's kernel does not have the module `rbd` or `ceph`.",

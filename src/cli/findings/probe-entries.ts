@@ -95,5 +95,5 @@ const suspects: readonly string[] = [
 /** The last step of the remedy, for a problem that suspects a node or the network. */
 export function offerProbe(code: string, severity: string): Advice[] {
   if (!suspects.includes(code) || severity === "progress") return [];
-  return [advise("to try the nodes and the network", command`jackdaw probe --no-volumes`)];
+  return [advise("to test the nodes and the network", command`jackdaw probe --no-volumes`)];
 }

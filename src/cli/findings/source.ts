@@ -28,7 +28,7 @@ export function sourceOf({
         labels["argocd.argoproj.io/instance"],
     ],
     [
-      "Helm's release",
+      "the Helm release",
       path(annotations["meta.helm.sh/release-namespace"], annotations["meta.helm.sh/release-name"]),
     ],
   ];
@@ -58,7 +58,7 @@ export function adviseHelmUpgrade(object: KubeObject | undefined): Advice | unde
   const release = object !== undefined && isOfHelm(object) ? helmReleaseOf(object) : undefined;
   if (release === undefined) return undefined;
   return advise(
-    `upgrade Helm's release ${release.name}, with its chart in the place of CHART`,
+    `upgrade the Helm release ${release.name}, with its chart in the place of CHART`,
     command`helm -n ${release.namespace} upgrade ${release.name} CHART --reset-then-reuse-values`,
   );
 }
@@ -94,7 +94,7 @@ export function adviseAfterRollback({ metadata }: KubeObject): Advice[] {
   const forced = `reconcile.fluxcd.io/forceAt=${token}`;
   return [
     advise(
-      "if Git has the newer version, Flux has probably rolled the release back after a timeout; its conditions show that",
+      "if Git has the newer version, Flux has probably rolled the Helm release back after a timeout; its conditions show that",
       command`kubectl -n ${namespace} describe helmrelease ${name}`,
     ),
     advise(

@@ -162,7 +162,7 @@ export function confirmationFor(
     throw new SettingsError(
       "the command asks before it changes anything, but has no terminal; run it with --dry-run, then with --yes",
     );
-  return async () => flags.yes || (await ask(io, 'Type "yes" to go on: ', signal)) === "yes";
+  return async () => flags.yes || (await ask(io, 'Type "yes" to continue: ', signal)) === "yes";
 }
 
 /** The user's answer, without surrounding spaces; empty if the input ends, or `signal` aborts. */

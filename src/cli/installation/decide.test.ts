@@ -240,13 +240,13 @@ describe("the check of an installation", () => {
       expect.stringMatching(
         /^failed: 1 of \d+ \(cephclusters.ceph.rook.io\) are missing \$ jackdaw crds/,
       ),
-      expect.stringMatching(/^warning: 1 of \d+ \(cephclients.ceph.rook.io\) lack fields/),
+      expect.stringMatching(/^warning: 1 of \d+ \(cephclients.ceph.rook.io\) are missing fields/),
       expect.stringMatching(/^failed: the operator may not list nodes, .* apply the manifests/),
       expect.stringMatching(
         /^failed: the operator may not create configmaps, .* in namespace second \$ jackdaw rights second \|/,
       ),
       expect.stringContaining(
-        "failed: Ceph's Pods lack the service accounts second/rook-ceph-default",
+        "failed: Ceph's Pods do not have the service accounts second/rook-ceph-default",
       ),
     ]);
   });

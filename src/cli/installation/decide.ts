@@ -206,7 +206,7 @@ function rook({ operators }: Installation): readonly Verdict[] {
           `Rook's operator in namespace ${namespaceOf(each)} is scaled to 0; it must not start next to Jackdaw`,
         )
       : failed(
-          `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/rook/move.md, or add --operator rook if you stay with Rook`,
+          `Rook's operator runs in namespace ${namespaceOf(each)}, and both would manage the same objects; follow docs/rook/move.md, or add --operator rook if you keep Rook`,
         ),
   );
   return orOk([...verdicts, ...newer], "Rook's operator is not installed");
@@ -307,7 +307,7 @@ function crds(seen: Installation): readonly Verdict[] {
       withRemedyOf(
         owner,
         warning(
-          `${say(other)} lack fields or columns: they are Rook's, or those of another release`,
+          `${say(other)} are missing fields or columns: they are Rook's, or those of another version`,
           remedy,
         ),
       ),
@@ -315,14 +315,14 @@ function crds(seen: Installation): readonly Verdict[] {
   ];
   return orOk(
     problems.filter((each) => each !== false),
-    `all ${all.length} have the fields of this release`,
+    `all ${all.length} have the fields of this version`,
   );
 }
 
 function droppedFields({ dropped }: Installation): Verdict[] {
   const unknown = (why: string): Verdict => ({
     result: "unknown",
-    message: `stored objects may have fields that Jackdaw's CRDs lack: ${why}`,
+    message: `stored objects may have fields that Jackdaw's CRDs do not have: ${why}`,
   });
   if ("failure" in dropped) return [unknown(dropped.failure)];
   const { warnings, refusals, unseen } = dropped.value;
@@ -408,7 +408,7 @@ function rights(seen: Installation): readonly Verdict[] {
           ownerOf(namespace),
           failed(`the operator ${lack}`, giveRights(namespace)),
         );
-      const again = advise("apply the manifests or the chart of this release again");
+      const again = advise("apply the manifests or the chart of this version again");
       return withAdvice(
         failed(`the operator ${lack}`),
         adviseHelmUpgrade(ownerOf(seen.namespace)) ?? again,
@@ -419,7 +419,10 @@ function rights(seen: Installation): readonly Verdict[] {
     ([home, some]) =>
       withRemedyOf(
         ownerOf(home),
-        failed(`Ceph's Pods lack the service accounts ${sayObjects(some)}`, giveRights(home)),
+        failed(
+          `Ceph's Pods do not have the service accounts ${sayObjects(some)}`,
+          giveRights(home),
+        ),
       ),
   );
   return orOk(
@@ -481,7 +484,7 @@ function drivers(seen: Installation): readonly Verdict[] {
   const lack = lackOfDrivers(classes, objects, all);
   const isForRook = seen.judgedFor === "rook";
   const ofRook =
-    "a StorageClass of Ceph has no driver on any node, so its PVCs stay Pending; check the CSI settings of Rook";
+    "a StorageClass of Ceph has no driver on any node, so its PVCs remain Pending; check the CSI settings of Rook";
   const ofClasses =
     lack === undefined
       ? []

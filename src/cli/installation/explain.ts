@@ -10,7 +10,7 @@ const titles: Readonly<Record<Check["name"], string>> = {
   rook: "Rook",
   operator: "Operator",
   crds: "CRDs",
-  rights: "Rights",
+  rights: "Permissions",
   podSecurity: "Pod Security",
   protection: "Protection",
   helm: "Helm",

@@ -73,7 +73,7 @@ describe("the check of an installation by Helm", () => {
       provisioner: "rook-ceph.rbd.csi.ceph.com",
     });
 
-    const left = "is no longer in the values of Helm's release rook-ceph/rook-ceph-cluster, but";
+    const left = "is no longer in the values of the Helm release rook-ceph/rook-ceph-cluster, but";
     const remedy = "add it to the values again, or delete it";
     expect(await linesOf("helm")).toMatchObject([
       { message: `CephObjectStoreUser former ${left} its keys are still valid; ${remedy}` },

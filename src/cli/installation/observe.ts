@@ -159,7 +159,7 @@ export async function observeInstallation(
             failure:
               "failure" in operators
                 ? operators.failure
-                : "this release does not know which rights Rook needs",
+                : "this version does not know which permissions Rook needs",
           }
         : see<Rights>(
             operator === undefined

@@ -53,7 +53,7 @@ describe("a program that has ended", () => {
     expect(remediesOf(await see())).toContain(
       "it fails with Ceph 20.2.6, while other daemons still run 20.2.5",
     );
-    expect(remediesOf(await see())).toContain("a newer patch release");
+    expect(remediesOf(await see())).toContain("a newer patch version");
     expect(remediesOf(await see(["bdev(/dev/sdb) read: (5) Input/output error"]))).not.toContain(
       "update",
     );

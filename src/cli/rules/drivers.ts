@@ -63,7 +63,7 @@ export function provisionerDown(
 /** The step that restarts the Pod of a plugin. `when` begins its words. */
 export function restartPlugin(pod: Pod | undefined, node: string, when: string): Advice {
   return advise(
-    `${when}, restart the driver on node ${node}. Mounts of the kernel go on, but those of ceph-fuse and rbd-nbd break`,
+    `${when}, restart the driver on node ${node}. Mounts of the kernel continue, but those of ceph-fuse and rbd-nbd break`,
     command`kubectl -n ${pod?.metadata.namespace} delete pod ${pod?.metadata.name}`,
   );
 }
@@ -76,7 +76,7 @@ export function driverNotOnNode(seen: DriverFacts, driver: string, node: Stored<
     code: "DriverNotOnNode",
     severity: "fault",
     subject: aboutNode(name),
-    summary: (name: string) => `node ${name} lacks the CSI driver ${driver}`,
+    summary: (name: string) => `node ${name} does not have the CSI driver ${driver}`,
   } as const;
   const hasDriver = named(csi.drivers, driver).length > 0;
   const pod = pluginOn(seen, driver, name);
@@ -96,7 +96,7 @@ export function driverNotOnNode(seen: DriverFacts, driver: string, node: Stored<
     const log = command`kubectl -n ${namespace} logs ${pod.metadata.name} -c driver-registrar`;
     const help = [
       advise(
-        `if the kubelet's folder is not /var/lib/kubelet, as with k0s and MicroK8s, set ${field}; to check`,
+        `if the kubelet's directory is not /var/lib/kubelet, as with k0s and MicroK8s, set ${field}; to check`,
         log,
       ),
     ];

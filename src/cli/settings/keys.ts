@@ -19,7 +19,7 @@ export const idleKeys: Readonly<Record<string, IdleKey>> = {
   },
   ROOK_CEPH_ALLOW_LOOP_DEVICES: {
     usual: ["false", "true"],
-    instead: "the operator uses loop devices that the spec names",
+    instead: "the operator uses loop devices that the spec lists",
   },
   ROOK_CEPH_COMMANDS_TIMEOUT_SECONDS: {
     usual: ["15"],
@@ -35,7 +35,7 @@ export const idleKeys: Readonly<Record<string, IdleKey>> = {
   },
   ROOK_CREATE_CSI_OPERATOR_RESOURCES: {
     usual: ["", "true"],
-    instead: "the operator creates CephConnections and ClientProfiles if their kinds are installed",
+    instead: "the operator creates CephConnections and ClientProfiles if their CRDs are installed",
   },
   ROOK_CUSTOM_HOSTNAME_LABEL: {
     usual: [""],

@@ -154,7 +154,7 @@ function validOf(
       valid[key] = value;
     } catch (error) {
       if (!(error instanceof SettingsError)) throw error;
-      log.error("Invalid setting; it stays as it was", {
+      log.error("Invalid setting; it remains as it was", {
         configMap: configName,
         setting: key,
         error: error.message,

@@ -117,7 +117,7 @@ describe("the single program under Rook's operator", () => {
 
     expect(printed).toMatch(
       new RegExp(
-        `only 1 OSD, but the spec names 2[^]*"${basename(formatted)}"[^]*(ext4|FileSystem)[^]*exit=0\n$`,
+        `only 1 OSD, but the spec lists 2[^]*"${basename(formatted)}"[^]*(ext4|FileSystem)[^]*exit=0\n$`,
       ),
     );
     expect(printed).not.toContain("you may not");

@@ -64,7 +64,7 @@ describe.each(Object.entries(programs))("beside its demo, %s", (_name, program) 
       "age-encryption.org",
     ],
     ["jackdaw tools ceph osd tree", "host node1"],
-    ["jackdaw recover volumes 2>&1", "No image or subvolume lacks a PersistentVolume."],
+    ["jackdaw recover volumes 2>&1", "No image or subvolume is missing a PersistentVolume."],
     ["jackdaw recover buckets --dry-run 2>&1", "The command has no bucket to give back."],
     ["jackdaw recover --dry-run 2>&1 || true", "jackdaw recover needs real nodes"],
     ["jackdaw shutdown --yes", "The nodes may go off now"],

@@ -253,7 +253,9 @@ describe("kubectl rook-ceph", () => {
   });
 
   test("rook purge-osd: refuses an OSD that is up, and removes one that is down", async () => {
-    await expect(plugin.purgeOsd(0, true)).rejects.toThrow(/osd\.0 is up and stays; stop it first/);
+    await expect(plugin.purgeOsd(0, true)).rejects.toThrow(
+      /osd\.0 is up and is kept; stop it first/,
+    );
 
     await kubectl(["scale", "-n", namespace, "deployment", osd, "--replicas=0"]);
     await eventually("the OSD is down", async () =>

@@ -111,7 +111,7 @@ describe("with Ceph", () => {
   test(
     "after Ctrl-C, nothing is left",
     async () => {
-      const interrupt = { at: /Trying the network/, signal: "SIGINT" } as const;
+      const interrupt = { at: /Testing the network/, signal: "SIGINT" } as const;
 
       expect(await runProbe([], { interrupt })).toMatchObject({ exitCode: 1 });
 
@@ -123,7 +123,7 @@ describe("with Ceph", () => {
   test(
     "after a kill, --clean removes the rest",
     async () => {
-      await runProbe([], { interrupt: { at: /Trying the network/, signal: "SIGKILL" } });
+      await runProbe([], { interrupt: { at: /Testing the network/, signal: "SIGKILL" } });
       expect(await leftByProbe()).not.toEqual([]);
 
       expect(await runProbe(["--clean"])).toMatchObject({ exitCode: 0 });

@@ -44,7 +44,7 @@ export async function backUp(
   tools.say(`  Kubernetes: ${countKinds(content.objects)}`);
   if (binaryKeys.length > 0)
     tools.say(
-      `The backup lacks these entries of config-key, which are not text: ${binaryKeys.join(", ")}`,
+      `The backup does not have these entries of config-key, which are not text: ${binaryKeys.join(", ")}`,
     );
 }
 

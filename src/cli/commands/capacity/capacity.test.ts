@@ -68,7 +68,7 @@ Without the worst disk, osd.4
 
 Without the worst node, node1
     ██████████░░░░░░░░░░ osd.4 on node3-lan at 50 %
-    Replicas stay missing until the hardware returns.
+    Replicas remain missing until the hardware returns.
     The pools keep enough replicas to serve, if the mons keep their quorum.
 
 All figures are estimates. Pools on the same disks share their free space.
@@ -107,9 +107,9 @@ test("--without says when the data has nowhere to go", () => {
 });
 
 test.each([
-  ["osd.9", '--without names "osd.9", but Ceph has no such OSD'],
+  ["osd.9", '--without specifies "osd.9", but Ceph has no such OSD'],
   ["3", "name an OSD such as osd.0, or one of node1, node2 and node3-lan"],
-  ["", '--without names "", which is no node'],
+  ["", '--without specifies "", which is no node'],
 ])("--without refuses %j", (name, message) => {
   expect(() => decideCapacity(world, [name])).toThrow(message);
 });

@@ -110,7 +110,7 @@ function disksNamed(
   { disks, disksIn }: Layouts,
   nodes: ReadonlyMap<string | undefined, readonly Disk[]>,
 ): readonly Disk[] {
-  const given = `--without names ${JSON.stringify(name)}`;
+  const given = `--without specifies ${JSON.stringify(name)}`;
   if (/^osd\.\d+$/.test(name)) {
     const disk = disks.find(({ id }) => `osd.${id}` === name);
     if (disk === undefined) throw new SettingsError(`${given}, but Ceph has no such OSD`);

@@ -50,7 +50,7 @@ function explainFlags({ haltingFlags: flags }: Capacity): string[] {
   if (flags.length === 0) return [];
   const named = `${plural(flags.length, "flag")} ${sayObjects(flags)}`;
   return [
-    `Ceph has the ${named}, so data may not move. These answers hold only after you unset ${plural(flags.length, "it", "them")}; jackdaw status shows how.`,
+    `Ceph has the ${named}, so data may not move. These answers are valid only after you unset ${plural(flags.length, "it", "them")}; jackdaw status shows how.`,
   ];
 }
 
@@ -123,7 +123,7 @@ function explainLimit(limit: Limit): string {
     case "smallDomain":
       return `The limit is the small ${limit.domainType} ${limit.name}, because all data needs each ${limit.domainType}.`;
     case "largeDomain":
-      return `The limit is the other ${limit.domainType}s: the large ${limit.name} may hold only one replica or chunk of the data.`;
+      return `The limit is the other ${limit.domainType}s: the large ${limit.name} may store only one replica or chunk of the data.`;
     case "osd":
       if (limit.fewPgs !== undefined)
         return printable(
@@ -163,7 +163,7 @@ function explainPromises(
 
 /** Users ask with `--without` before they remove hardware. */
 const nowhereToGo =
-  "The data has nowhere to go: too few failure domains remain for all replicas. Add one before you remove this hardware for good.";
+  "The data has nowhere to go: too few failure domains remain for all replicas. Add one before you remove this hardware permanently.";
 
 function formatLoss(
   title: string,
@@ -204,7 +204,7 @@ function explainOutcome(
         printable("Add a disk beside that OSD, or see docs/disks/free-space.md."),
       ];
     case "copiesMissing":
-      return ["Replicas stay missing until the hardware returns."];
+      return ["Replicas remain missing until the hardware returns."];
     case "unknown":
       if (why === "pgs")
         return [

@@ -282,7 +282,7 @@ function completenessOf(
 function guessedChart({ form, release }: Unit): Unchecked[] {
   if (form === "patch" || release === undefined || release.isNamed) return [];
   const message =
-    "unknown keys and the chart's version; nothing names the chart of these values, so the command has assumed rook-ceph-cluster";
+    "unknown keys and the chart's version; nothing specifies the chart of these values, so the command has assumed rook-ceph-cluster";
   return [{ ...release.place, message }];
 }
 

@@ -9,7 +9,7 @@ export function claimFindingsUnderRook({ spec }: ObjectBucketClaim): FieldFindin
     const field = `spec.additionalConfig.${key}`;
     if (value === null) return [];
     if (typeof value !== "string") {
-      const message = `${field} is not a string, and one such claim makes Rook's whole operator crash; put the value in quotes`;
+      const message = `${field} is not a string, and one such bucket claim makes Rook's whole operator crash; put the value in quotes`;
       return [warning("InvalidValue", "danger", field, message)];
     }
     if (!unknownToRook.includes(key)) return [];

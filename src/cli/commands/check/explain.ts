@@ -65,7 +65,7 @@ function summaryOf(result: FilesResult, operator?: Operator): string[] {
     ...unchecked.map((each) => `not checked: ${sayPlace(each)}: ${each.message}`),
     ...(hasRook && operator === undefined
       ? [
-          "These files install Rook, but were judged for Jackdaw. If you stay with Rook, add --operator rook.",
+          "These files install Rook, but were judged for Jackdaw. If you keep Rook, add --operator rook.",
         ]
       : []),
     `${count("error")}, ${count("warning", checked === 0 ? 1 : 0)} in ${counted(checked, "object")} of ${counted(files, "file")}${others}`,

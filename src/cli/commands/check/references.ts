@@ -75,7 +75,7 @@ export function classFindings(
     const { text } = parameters.at(key);
     if (text === "" || all.has(text) || hasUnknown || isUnknown(text)) return [];
     const others = all.size === 0 ? "" : `; they have ${sayObjects([...all])}`;
-    const message = `${field} is ${JSON.stringify(text)}, but these files have no such ${what}, so PVCs would stay Pending${others}`;
+    const message = `${field} is ${JSON.stringify(text)}, but these files have no such ${what}, so PVCs would remain Pending${others}`;
     return [warning("StorageNotInFiles", "reference", field, message)];
   };
   const provisioner = storageClass.at("provisioner").text;

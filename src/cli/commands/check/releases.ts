@@ -153,7 +153,7 @@ export function releasesIn(
 
 const notFound = ({ place }: Written, what: string): Unchecked => ({
   ...place,
-  message: `the values in ${what.replaceAll(/\$\(_+\)/g, "…")}, which these files lack`,
+  message: `the values in ${what.replaceAll(/\$\(_+\)/g, "…")}, which these files do not have`,
 });
 
 function objectsNamed(kind: string, name: string, { documents }: Repository): Written[] {

@@ -70,7 +70,7 @@ describe("a HelmRelease of the cluster", () => {
 
     expect(await harmOf(upgrade, "rook")).toContain("deletes new pools");
     expect(await harmOf(upgrade, "jackdaw")).toContain("back, which sets Ceph's image back;");
-    expect(await harmOf(install, "jackdaw")).toContain("uninstalls the new release;");
+    expect(await harmOf(install, "jackdaw")).toContain("uninstalls the new Helm release;");
     expect(await harmOf("upgrade: { cleanupOnFail: true }", "jackdaw")).toContain(
       "deletes the pools",
     );

@@ -101,16 +101,16 @@ const titleOf = (release: Written) => `HelmRelease/${release.at("metadata", "nam
 
 function uninstallWarning(): FieldFinding {
   const field = "spec.upgrade.remediation.strategy";
-  const message = `${field} is uninstall: after any failed upgrade, even with disableWait, Flux uninstalls the release of a cluster that has data; set it to rollback`;
+  const message = `${field} is uninstall: after any failed upgrade, even with disableWait, Flux uninstalls the Helm release of a cluster that has data; set it to rollback`;
   return warning("FluxUninstallsOnFailure", "danger", field, message);
 }
 
 /** Jackdaw's chart keeps the storage by default, except in Helm's clean-up of a failed upgrade. */
 function sayHarm({ type }: Reaction, operator: Operator): string {
-  if (type === "uninstall") return "uninstalls the new release";
+  if (type === "uninstall") return "uninstalls the new Helm release";
   if (type === "cleanup") return "deletes the pools and classes that the upgrade has added";
   const deletion = operator === "rook" ? "deletes new pools and classes and " : "";
-  return `rolls the release back, which ${deletion}sets Ceph's image back`;
+  return `rolls the Helm release back, which ${deletion}sets Ceph's image back`;
 }
 
 const slowUpgrades: Readonly<Record<Operator, string>> = {

@@ -141,7 +141,7 @@ describe("values of the chart", () => {
     });
     expect([findings, unchecked]).toMatchObject([
       [],
-      [{ line: 6, message: "the values in ConfigMap ceph, which these files lack" }],
+      [{ line: 6, message: "the values in ConfigMap ceph, which these files do not have" }],
     ]);
   });
 

@@ -28,7 +28,7 @@ export function strayFinder(
     ({ place }) => basename(place.file) === "Chart.yaml",
   );
   const remedyFor = ({ values, document }: LooseValues): string | undefined => {
-    if (belowLayers.has(values)) return "move it to the top of the release's values";
+    if (belowLayers.has(values)) return "move it to the top of the Helm release's values";
     return remedyInRelease(document, repository) ?? remedyInUmbrella({ values, document }, charts);
   };
   return (loose) => {
@@ -53,7 +53,7 @@ export function strayFinder(
 /** For a HelmRelease or an Application that installs nothing but the two charts. */
 function remedyInRelease(document: Written, repository: Repository): string | undefined {
   const spec = document.at("spec");
-  const toCluster = "this release is that of the operator, so move it to that of the cluster";
+  const toCluster = "this Helm release is that of the operator, so move it to that of the cluster";
   if (document.at("kind").text === "HelmRelease") {
     const charts = chartsOfFlux(spec, repository);
     if (charts.some(isChart)) return "move it below spec.values";

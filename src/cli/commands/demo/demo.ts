@@ -193,7 +193,7 @@ async function showMore(stage: Stage, nodes: number): Promise<Waited<unknown>> {
   if (upgrade.is === "over") return upgrade;
   report(`Upgraded to ${image} in ${(seconds() - from).toFixed(1)} s`);
 
-  const bucketPart = { name: "the claim of a bucket", state: () => bucketStateOf(store) };
+  const bucketPart = { name: "a bucket claim", state: () => bucketStateOf(store) };
   const bucket = await wait(showBucket(user, nodes), bucketPart);
   if (bucket.is === "over") return bucket;
   report(`Claim photos is bound to bucket ${bucket.answer}; its keys are in Secret photos`);

@@ -48,7 +48,7 @@ test("the upgrade has two acts and no outage, and the summary says what it has o
   expect(summary).toEqual([
     expect.stringMatching(/^Killed: +the operator/),
     expect.stringMatching(/^Wiped: +the status/),
-    "Went on:  a new operator found 2 of 11 daemons with the new image, and changed 9.",
+    "Resumed:  a new operator found 2 of 11 daemons with the new image, and changed 9.",
     expect.stringMatching(/^Deleted: +Pod rook-ceph-osd-1-\S+, which came back\.$/),
     "Done:     Ceph is upgraded and Ready, and has the bucket photos-1.",
   ]);

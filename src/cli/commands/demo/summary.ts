@@ -8,7 +8,7 @@ export function summarize({ deletedPod, takeover }: UpgradeReport, bucket: strin
     lines.push(
       "Killed:   the operator, in the middle of the upgrade, with all that it had in memory.",
       "Wiped:    the status of the CephCluster.",
-      `Went on:  a new operator found ${upgraded} of ${daemons} daemons with the new image, and changed ${changed}.`,
+      `Resumed:  a new operator found ${upgraded} of ${daemons} daemons with the new image, and changed ${changed}.`,
     );
   }
   if (deletedPod !== undefined) lines.push(`Deleted:  Pod ${deletedPod}, which came back.`);

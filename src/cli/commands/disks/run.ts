@@ -44,10 +44,12 @@ export function runDisks(flags: DiskFlags, io: Io): Promise<number> {
         `Namespace ${namespace} has no OSDs, and no disk is known to be refused. Only those that spec.storage selects become OSDs; loop devices and logical volumes must be listed in devices.`,
       );
     const [gap] = world.gaps;
-    if (gap !== undefined) note(`The list lacks the disks that Rook has skipped: ${sayGap(gap)}`);
-    if (world.smart?.gap !== undefined) note(`The list lacks SMART verdicts: ${world.smart.gap}`);
+    if (gap !== undefined)
+      note(`The list is missing the disks that Rook has skipped: ${sayGap(gap)}`);
+    if (world.smart?.gap !== undefined)
+      note(`The list is missing SMART verdicts: ${world.smart.gap}`);
     if (world.silence === undefined) return 0;
-    note(`The list lacks what only Ceph knows: ${world.silence}`);
+    note(`The list is missing what only Ceph knows: ${world.silence}`);
     return 2;
   });
 }

@@ -23,13 +23,13 @@ export async function ensureCsiGroup(
   const name = mdsmap.fs_name;
   const word = shellWord(name);
   const explainUnknown = (why: string) =>
-    `file system ${word} may lack the subvolume group ${csiGroup}, without which no PVC binds: ${why}. To create it later, run: ceph fs subvolumegroup create ${word} ${csiGroup}`;
+    `file system ${word} may not have the subvolume group ${csiGroup}, without which no PVC binds: ${why}. To create it later, run: ceph fs subvolumegroup create ${word} ${csiGroup}`;
   // without an active MDS, the mgr would not answer
   if (!isServed(mdsmap)) return explainUnknown("it has no active MDS");
   try {
     if ((await subvolumeGroups(ceph, name)).includes(csiGroup)) return undefined;
     if (!isNamed)
-      return `file system ${word} lacks the subvolume group ${csiGroup}, without which no PVC binds; --filesystem ${word} creates it`;
+      return `file system ${word} does not have the subvolume group ${csiGroup}, without which no PVC binds; --filesystem ${word} creates it`;
     await createSubvolumeGroup(ceph, name, csiGroup);
     return undefined;
   } catch (error) {

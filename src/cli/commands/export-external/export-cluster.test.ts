@@ -64,7 +64,7 @@ describe("the subvolume group csi", () => {
 
     expect(await groups()).toEqual([]);
     expect(warnings).toEqual([
-      "file system myfs lacks the subvolume group csi, without which no PVC binds; --filesystem myfs creates it",
+      "file system myfs does not have the subvolume group csi, without which no PVC binds; --filesystem myfs creates it",
     ]);
   });
 

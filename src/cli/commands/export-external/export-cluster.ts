@@ -128,11 +128,11 @@ function findNamed<T>(
   const found = known.find((each) => nameOf(each) === name);
   if (found === undefined)
     throw new SettingsError(
-      `--${flag} names "${name}", but the cluster has ${known.map(nameOf).join(", ") || "none"}`,
+      `--${flag} specifies "${name}", but the cluster has ${known.map(nameOf).join(", ") || "none"}`,
     );
   if (!/^[\w.-]+$/.test(name))
     throw new SettingsError(
-      `--${flag} names "${name}", which cannot be part of a capability; rename it, or grant all with --${flag} '${all}'`,
+      `--${flag} specifies "${name}", which cannot be part of a capability; rename it, or grant all with --${flag} '${all}'`,
     );
   return found;
 }

@@ -90,7 +90,7 @@ function metadataPoolFor(pool: PoolDetail, named: readonly PoolDetail[]): string
   const name = pool.pool_name;
   if (!hasFlag(pool, "ec_overwrites"))
     throw new SettingsError(
-      `--pools names the erasure coded pool "${name}", which RBD cannot use; run: ceph osd pool set ${name} allow_ec_overwrites true`,
+      `--pools specifies the erasure coded pool "${name}", which RBD cannot use; run: ceph osd pool set ${name} allow_ec_overwrites true`,
     );
   const replicated = named.filter((each) => !isErasureCoded(each)).map((each) => each.pool_name);
   const usual = usualMetadataPool(pool);
@@ -98,7 +98,7 @@ function metadataPoolFor(pool: PoolDetail, named: readonly PoolDetail[]): string
   const [only, ...others] = replicated;
   if (only !== undefined && others.length === 0) return only;
   throw new SettingsError(
-    `--pools names the erasure coded pool "${name}", whose StorageClass needs a replicated pool for metadata; name "${usual}" too, or exactly one replicated pool`,
+    `--pools specifies the erasure coded pool "${name}", whose StorageClass needs a replicated pool for metadata; name "${usual}" too, or exactly one replicated pool`,
   );
 }
 

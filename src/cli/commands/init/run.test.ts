@@ -96,7 +96,7 @@ test("files that exist stay as they are", () => {
   writeFileSync(join(cwd, "notes"), "mine");
 
   expect(() => init("web")).toThrow("is not empty");
-  expect(() => init("notes")).toThrow("cannot create the folder");
+  expect(() => init("notes")).toThrow("cannot create the directory");
   expect(readFileSync(join(cwd, "web/main.ts"), "utf8")).toBe("mine");
 });
 

@@ -46,14 +46,14 @@ export function runInit(
     mkdirSync(folder, { recursive: true });
   } catch (cause) {
     throw new SettingsError(
-      `cannot create the folder ${folder} (${codeOf(cause)}); use another name or place`,
+      `cannot create the directory ${folder} (${codeOf(cause)}); use another name or place`,
       {
         cause,
       },
     );
   }
   if (readdirSync(folder).length > 0)
-    throw new SettingsError(`the folder ${folder} is not empty; use another name`);
+    throw new SettingsError(`the directory ${folder} is not empty; use another name`);
   try {
     for (const [file, text] of Object.entries(files))
       writeWholeFile("jackdaw init", join(folder, file), text);
@@ -66,7 +66,7 @@ export function runInit(
   const note =
     dependency === origin
       ? ""
-      : `package.json names ${dependency} without its login; store that in Git's or npm's settings.\n`;
+      : `package.json refers to ${dependency} without its login; store that in Git's or npm's settings.\n`;
   return `${note}Created ${folder}. Next:\n\n  cd ${name}\n  npm install\n  npm test\n  npm run dev\n`;
 }
 

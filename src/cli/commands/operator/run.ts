@@ -281,7 +281,7 @@ async function checkAccess(kube: KubeReader, namespace: string | undefined): Pro
         : error.code === "unreachable"
           ? " Is the cluster running, and is it the right one? Choose another with --kubeconfig, KUBECONFIG or --context."
           : error.code === "forbidden" && namespace === undefined
-            ? " With rights in one namespace, add --watch-namespace NAME."
+            ? " With permissions in one namespace, add --watch-namespace NAME."
             : "";
     throw new ConfigurationError(
       `${explainFailure("list", CephCluster, namespace, error).replace(/[.]?$/, ".")}${hint}`,

@@ -69,7 +69,7 @@ describe("the options of rook ceph osd remove", () => {
       '--osd-ids contains "<OSD-IDs>"; it must be a list of numbers, such as 0,3',
     ],
     [[], mons, '--osd-ids contains ""'],
-    [["--osd-ids", "1"], {}, "ROOK_MON_ENDPOINTS names no mon"],
+    [["--osd-ids", "1"], {}, "ROOK_MON_ENDPOINTS lists no mon"],
     [["--osd-ids", "1"], mons, "there is no key of the admin"],
     [["--all"], mons, 'unknown argument "--all"'],
   ])("are refused: %j", (args, env, message) => {

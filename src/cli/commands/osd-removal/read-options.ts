@@ -43,7 +43,7 @@ export function readRemovalOptions(
     env["ROOK_CEPH_SECRET"] || readFile(env["ROOK_CEPH_SECRET_FILE"] || secretFile)?.trim();
   if (mons.length === 0)
     throw new SettingsError(
-      "ROOK_MON_ENDPOINTS names no mon; it must be the value of ConfigMap rook-ceph-mon-endpoints",
+      "ROOK_MON_ENDPOINTS lists no mon; it must be the value of ConfigMap rook-ceph-mon-endpoints",
     );
   if (!key)
     throw new SettingsError(

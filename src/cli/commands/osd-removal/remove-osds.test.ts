@@ -60,7 +60,7 @@ describe("rook ceph osd remove", () => {
 
     expect(await removeOsds(tools, { ids: [0, 1], force: true, identity })).toBe(false);
     expect(refused[0]).toBe(
-      "osd.0 is up and stays; stop it first: kubectl -n rook-ceph scale deployment rook-ceph-osd-0 --replicas=0",
+      "osd.0 is up and is kept; stop it first: kubectl -n rook-ceph scale deployment rook-ceph-osd-0 --replicas=0",
     );
     expect(await ids()).toEqual([0, 2, 3, 4]);
   });

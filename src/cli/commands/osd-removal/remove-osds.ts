@@ -48,7 +48,7 @@ async function removeOsd(
   const found = (await osdDump(ceph)).osds.find(({ osd }) => osd === id);
   if (found?.up === 1) {
     refuse(
-      `osd.${id} is up and stays; stop it first: kubectl -n ${namespace} scale deployment ${name} --replicas=0`,
+      `osd.${id} is up and is kept; stop it first: kubectl -n ${namespace} scale deployment ${name} --replicas=0`,
     );
     return false;
   }
@@ -83,7 +83,7 @@ async function untilSafe(
 ): Promise<Permission | Refusal> {
   const evidence = {
     what: `purge osd.${osd.id}`,
-    request: { yes: "--osd-ids names it" },
+    request: { yes: "--osd-ids lists it" },
     osd,
     isForced,
     wayOut: "stop them first",

@@ -253,8 +253,8 @@ describe("a plan", () => {
 
       expect((await plan()).warnings).toEqual([
         ...warnings,
-        "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann, which would then name something else in Ceph; stay with Rook",
-        "Jackdaw's CRDs would drop spec.comment of CephObjectStoreUser rook-ceph/ann; remove the field first, or stay with Rook",
+        "Jackdaw's CRDs would drop spec.tenant of CephObjectStoreUser rook-ceph/ann, which would then name something else in Ceph; keep Rook",
+        "Jackdaw's CRDs would drop spec.comment of CephObjectStoreUser rook-ceph/ann; remove the field first, or keep Rook",
       ]);
     },
   );

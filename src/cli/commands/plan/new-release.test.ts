@@ -10,12 +10,12 @@ const reef = {
 test.each([
   [
     "quay.io/ceph/ceph:v20.2.4",
-    "names the new major release 20, and the mons run 18.2.7; the operator will update all daemons",
+    "specifies the new major version 20, and the mons run 18.2.7; the operator will update all daemons",
   ],
-  ["registry:5000/ceph:v19@sha256:20ab", "release 19"],
+  ["registry:5000/ceph:v19@sha256:20ab", "version 19"],
   ["quay.io/ceph/ceph:v21.2.0-20261001", "the operator will refuse it: update to 20 first"],
-  ["registry:5000/ceph", "names no version"],
-  ["registry/rhceph:8-85", "names no version"],
+  ["registry:5000/ceph", "specifies no version"],
+  ["registry/rhceph:8-85", "specifies no version"],
 ])("warns about %s", (image, words) => {
   expect(newReleaseWarning(image, [reef])).toContain(words);
 });

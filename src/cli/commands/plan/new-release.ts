@@ -13,14 +13,14 @@ export function newReleaseWarning(image: string, mons: readonly CephImage[]): st
   if (oldest === undefined || image === "" || mons.some((mon) => mon.image === image))
     return undefined;
   const runs = `the mons run ${sayLabel(formatCephVersion(oldest.version))}`;
-  const stay = `to stay, set it to ${oldest.image}`;
+  const stay = `to keep that version, set it to ${oldest.image}`;
   // a vendor's tag, such as 8-85, is not a version of Ceph
   const tag = /:v?(1[2-9]|[2-9]\d)(?:[.-][^/]*)?$/.exec(image.replace(/@.*/, ""))?.[1];
   if (tag === undefined)
-    return `cephVersion.image ${image} names no version, and ${runs}; if it contains a new major release, that update cannot be undone; ${stay}`;
+    return `cephVersion.image ${image} specifies no version, and ${runs}; if it contains a new major version, that update cannot be undone; ${stay}`;
   const ahead = Number(tag) - oldest.version.major;
   if (ahead <= 0) return undefined;
-  const differs = `cephVersion.image ${image} names the new major release ${tag}, and ${runs}`;
+  const differs = `cephVersion.image ${image} specifies the new major version ${tag}, and ${runs}`;
   if (ahead > stride)
     return `${differs}; the operator will refuse it: update to ${oldest.version.major + stride} first`;
   return `${differs}; the operator will update all daemons, which cannot be undone; ${stay}`;

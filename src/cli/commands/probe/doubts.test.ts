@@ -184,7 +184,7 @@ describe("no claim is made", () => {
 
     expect(makePlan(await siteOf(scene), choices).classes.map(({ skipped }) => skipped)).toEqual([
       undefined,
-      expect.stringContaining("names a gateway"),
+      expect.stringContaining("refers to a gateway"),
       expect.stringContaining("no active MDS"),
     ]);
   });

@@ -79,7 +79,7 @@ function operatorMarks(plan: Plan, { calls }: NodeFacts): Mark[] {
   }
   const policies = policiesFor(plan, plan.seen.operator?.pods[0]?.metadata.labels);
   if (policies.length === 0) return [];
-  const why = `NetworkPolicy ${sayObjects(policies)} applies to the operator, whose labels the probe's Pod on its node lacks`;
+  const why = `NetworkPolicy ${sayObjects(policies)} applies to the operator, whose labels the probe's Pod on its node does not have`;
   return [{ check: "ports", verdict: "ok", why }];
 }
 
@@ -106,5 +106,5 @@ export function untriedPath(
   if (!isRefused) return undefined;
   const attached = new Set(node.status?.volumesAttached?.map((each) => each.name));
   const hasVolume = plan.seen.csi.volumes.some((volume) => attached.has(nameOnNodes(volume)));
-  return hasVolume ? undefined : "the host network was not tried, and the node has no volume yet";
+  return hasVolume ? undefined : "the host network was not tested, and the node has no volume yet";
 }

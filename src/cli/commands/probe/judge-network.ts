@@ -112,7 +112,7 @@ function packetMarks(plan: Plan, facts: NodeFacts, mayBeStopped: PolicyTest): Ma
     const words =
       "give the nodes, the switches and the tunnels between them the same MTU. The MTU of Pods must be smaller by the size of the CNI plugin's header, such as 50 bytes for VXLAN";
     const restart =
-      "if you change the MTU of Pods, restart Ceph's Pods, one node at a time: running Pods can keep their MTU, and the probe tries only new ones";
+      "if you change the MTU of Pods, restart Ceph's Pods, one node at a time: running Pods can keep their MTU, and the probe tests only new ones";
     return failed("network", nodes, {
       ...common,
       code: "LargePacketsLost",
@@ -124,7 +124,7 @@ function packetMarks(plan: Plan, facts: NodeFacts, mayBeStopped: PolicyTest): Ma
   const others = all.flatMap((call) => {
     if (call.failure === undefined)
       return [passed("network", nodeOf(call)), passed("network", call.node)];
-    const why = `Ceph answers, but the probe's own TCP port ${call.port} is closed; open it to try large packets`;
+    const why = `Ceph answers, but the probe's own TCP port ${call.port} is closed; open it to test large packets`;
     return isFirewalled(call) ? [unchecked("network", call.node, why)] : [];
   });
   return [...faults, ...others];
@@ -175,7 +175,7 @@ function portMarks(plan: Plan, facts: NodeFacts, mayBeStopped: PolicyTest): Mark
       node !== undefined &&
       distinct(calls.map(nodeOf)).length > 1 &&
       all.every((call) => isBlocked(call) || !addresses.has(sayAddress(call)));
-    const from = isClosedToAll ? "any node that has tried" : sayObjects(callers);
+    const from = isClosedToAll ? "any node that has tested it" : sayObjects(callers);
     const blamed = [isClosedToAll ? [] : calls.map(nodeOf), node ?? []].flat();
     return failed("ports", blamed, {
       ...weightOf(plan, calls),
@@ -210,7 +210,7 @@ function takenPortMarks(plan: Plan, { stations }: NodeFacts): Mark[] {
       severity: "warning",
       code: "PortTaken",
       summary: `Another program on ${node} has the mons' ${plural(taken.length, "port")} ${taken.join(" and ")}`,
-      help: [advise("stop that program, or keep Ceph off the host network; ss -tlp names it")],
+      help: [advise("stop that program, or keep Ceph off the host network; ss -tlp shows it")],
     });
   });
 }

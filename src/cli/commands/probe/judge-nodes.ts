@@ -87,7 +87,7 @@ function kernelMarks(plan: Plan, facts: NodeFacts, node: PlannedNode): Mark[] {
     code: "KernelModuleMissing",
     subject: aboutNode(name),
     summary: (name) =>
-      `The kernel of node ${name} lacks the ${plural(needed.length, "module")} ${sayObjects(needed.sort())}`,
+      `The kernel of node ${name} does not have the ${plural(needed.length, "module")} ${sayObjects(needed.sort())}`,
     evidence: needed.map((module) => `${node.modules.get(module)} needs ${module}`),
     help: [advise(words)],
   });
@@ -120,7 +120,7 @@ function thresholdOf({ spec }: Plan, option: string, byDefault: number): number 
 
 function storeMarks(plan: Plan, name: string, store: StoreFacts): Mark[] {
   const { freeBytes, totalBytes, sync, syncFailure, isElsewhere } = store;
-  const disk = `The disk of ${isElsewhere ? "the kubelet's folder" : plan.dataDir}`;
+  const disk = `The disk of ${isElsewhere ? "the kubelet's directory" : plan.dataDir}`;
   const percent = Math.floor((100 * freeBytes) / totalBytes);
   const warnsAt = thresholdOf(plan, "mon_data_avail_warn", 30);
   const stopsAt = thresholdOf(plan, "mon_data_avail_crit", 5);
@@ -152,7 +152,7 @@ function storeMarks(plan: Plan, name: string, store: StoreFacts): Mark[] {
   if (syncFailure !== undefined)
     marks.push(unchecked("store", name, `the Pod cannot write to ${plan.dataDir}: ${syncFailure}`));
   if (isElsewhere) {
-    const why = `${plan.dataDir} does not exist yet, so the figures are those of the kubelet's folder`;
+    const why = `${plan.dataDir} does not exist yet, so the figures are those of the kubelet's directory`;
     marks.push({ ...passed("store", name), why });
   }
   return marks;
@@ -195,7 +195,7 @@ function silenceMarks({ silences }: NodeFacts, name: string): Mark[] {
 
 function skippedMark({ name, skipped }: PlannedNode): Mark {
   if (skipped === "cordoned")
-    return unchecked("network", name, "it is cordoned; name it with --node to try it");
+    return unchecked("network", name, "it is cordoned; name it with --node to test it");
   return failed("network", [name], foundOf(nodeNotReady(name), "fault"));
 }
 

@@ -150,7 +150,7 @@ function refuseUnknown(flag: string, given: readonly string[], known: readonly s
   const unknown = given.find((name) => !known.includes(name));
   if (unknown === undefined) return;
   const hint = known.length === 0 ? "the cluster has none" : `there are ${sayObjects(known, 8)}`;
-  throw new SettingsError(`${flag} is "${unknown}", which the command cannot try; ${hint}`);
+  throw new SettingsError(`${flag} is "${unknown}", which the command cannot test; ${hint}`);
 }
 
 function planClasses(site: Site, choices: Choices): PlannedClass[] {
@@ -235,7 +235,7 @@ function obstacleToBucket({ parameters, reclaimPolicy }: StorageClass): string |
   const shared = parameters?.["bucketName"];
   if (shared) return `a PVC would get the existing bucket ${shared}`;
   if (parameters?.["endpoint"] && !parameters["objectStoreName"])
-    return "it names a gateway instead of a CephObjectStore";
+    return "it refers to a gateway instead of a CephObjectStore";
   return reclaimPolicy === "Retain"
     ? "its reclaimPolicy is Retain, so the operator would keep the probe's bucket"
     : undefined;
@@ -293,7 +293,7 @@ function planNodes(site: Site, choices: Choices, needs: Needs): PlannedNode[] {
   const { nodes } = site.seen;
   const nameOf = ({ metadata }: Stored<Node>) => metadata.name;
   if (nodes.length === 0)
-    throw new SettingsError("the command finds no node; it needs the right to list nodes");
+    throw new SettingsError("the command finds no node; it needs the permission to list nodes");
   refuseUnknown("--node", choices.nodes, nodes.map(nameOf));
   const chosen =
     choices.nodes.length === 0

@@ -195,8 +195,8 @@ describe("the nodes", () => {
 
     expect(summariesOf(found)).toEqual([
       "ClocksDiffer: The clock of node2 is 3.0 s ahead of node1 and node3",
-      `DriverNotOnNode: Node node1 lacks the CSI driver ${rbd}`,
-      "KernelModuleMissing: The kernel of node node3 lacks the module rbd",
+      `DriverNotOnNode: Node node1 does not have the CSI driver ${rbd}`,
+      "KernelModuleMissing: The kernel of node node3 does not have the module rbd",
       "MonDiskSlow: The disk of /var/lib/rook on node node1 takes 30 ms to sync a small write (also node2 and node3)",
       "OpenFilesLimit: Containers on node node3 may open only 2048 files",
     ]);

@@ -44,7 +44,7 @@ export function explainPlan(plan: Plan, namespace: string): string[] {
     return `Create a PVC of 1 GiB in ${name}, and mount it in Pods on up to ${counted(Math.min(choices.mounts, nodes.length), "node")}.${snapshot ?? ""}`;
   });
   return [
-    `Start ${counted(wishes.length, "Pod")} of the image ${images.join(" or ")} in namespace ${namespace}, on ${sayObjects(names)}; ${onHost} of them on the host network. They listen on TCP ${ports}${ownPorts[0]}, and call each other and Ceph's daemons. A node that lacks the image pulls it.`,
+    `Start ${counted(wishes.length, "Pod")} of the image ${images.join(" or ")} in namespace ${namespace}, on ${sayObjects(names)}; ${onHost} of them on the host network. They listen on TCP ${ports}${ownPorts[0]}, and call each other and Ceph's daemons. A node that does not have the image pulls it.`,
     "Read /lib/modules in a further Pod, where a node has not loaded a module that it needs.",
     ...(withStore.length === 0
       ? []

@@ -34,7 +34,7 @@ interface Bucket {
 function failure({ storageClass }: Trip, what: string, detail: string | undefined): Found[] {
   const summary = `A bucket of StorageClass ${storageClass.metadata.name} ${what}`;
   const words =
-    "check that the class names a CephObjectStore that is Ready, and that the operator serves bucket claims, as docs/s3/buckets.md describes";
+    "check that the class refers to a CephObjectStore that is Ready, and that the operator serves bucket claims, as docs/s3/buckets.md describes";
   const help = [advise(words, command`jackdaw status`)];
   return [{ severity: "fault", code: "BucketUnusable", summary, detail, help }];
 }
@@ -117,7 +117,8 @@ export async function tryBucket(trip: Trip): Promise<Mark[]> {
   });
   if (bucket === undefined) {
     const said = claim.status?.conditions?.find(({ type }) => type === "Ready")?.message;
-    const detail = said ?? `No operator has bound its claim within ${run.timeoutMs / 1000} s.`;
+    const detail =
+      said ?? `No operator has bound its bucket claim within ${run.timeoutMs / 1000} s.`;
     return [markStep(trip, "claim", failure(trip, "is not created", detail))];
   }
   const claimed = markStep(trip, "claim", "ok");

@@ -194,7 +194,7 @@ export async function tryNodes(run: Run, plan: Plan): Promise<NodeFacts> {
   const placeOf = ({ node, network }: Station) => order.indexOf(`${node} ${network}`);
   stations.sort((a, b) => placeOf(a) - placeOf(b));
 
-  run.say("Trying the network, the kernels and the mons' disks");
+  run.say("Testing the network, the kernels and the mons' disks");
   const callsOf = routesAmong(plan, stations);
   const call = async (station: Station) => {
     const { node, network, pod } = station;

@@ -159,7 +159,7 @@ async function useVolume(trip: Trip, pod: Stored<Pod>, check: ClassCheck) {
       `Node ${name} does not read what was written to ${where}${check === "restore" ? ", after its restoration" : ""}`,
     help: [
       advise(
-        "keep applications off this class. Check that the driver's kubeletDirPath is the kubelet's folder: otherwise Pods write to the node's own disk",
+        "keep applications off this class. Check that the driver's kubeletDirPath is the kubelet's directory: otherwise Pods write to the node's own disk",
       ),
     ],
   };

@@ -87,9 +87,9 @@ async function againstFlags({ kube, options }: Run, found: Survey): Promise<stri
   const lacksBackup = former !== undefined && backup === undefined && dropsBackup !== true;
   return [
     unknown.length > 0 &&
-      `no node or PVC has a folder of ${unknown.join(", ")}; correct that name in --without or --trust`,
+      `no node or PVC has a directory of ${unknown.join(", ")}; correct that name in --without or --trust`,
     lacksBackup &&
-      `the unfinished recovery began with the backup of ${former}; give it again with --from and --key, or, at the risk of losing its users, settings, passphrases and objects, go on with --without-backup`,
+      `the unfinished recovery began with the backup of ${former}; give it again with --from and --key, or, at the risk of losing its users, settings, passphrases and objects, continue with --without-backup`,
   ].filter((each) => each !== false);
 }
 

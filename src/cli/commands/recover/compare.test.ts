@@ -76,7 +76,7 @@ describe("an old store of encrypted OSDs", () => {
     const scene = await withOldStore({});
     for (const how of [{}, { without: all }, { without: all, mayRebuild: true }])
       await expect(scene.run(how)).rejects.toThrow(
-        /they DELETE the pools .* go on with --trust mon\.a$/,
+        /they DELETE the pools .* continue with --trust mon\.a$/,
       );
     expect(scene.writes).toEqual([]);
 
@@ -171,7 +171,7 @@ test.each([
     const scene = await createRecoveryScene();
     const without = ["osd.1", ...stores];
     scene.node("node2").osds = scene.node("node2").osds.map((osd) => ({ ...osd, epoch: 51 }));
-    await expect(scene.run({ without })).rejects.toThrow(`go on with --trust ${trusted}`);
+    await expect(scene.run({ without })).rejects.toThrow(`continue with --trust ${trusted}`);
     expect(scene.writes.filter((write) => write.includes(" on node"))).toEqual([]);
     await scene.world.kube.delete(ConfigMap, { namespace, name: "jackdaw-recovery" });
     for (const node of hostnames.map(scene.node)) node.areRunning = true;
@@ -179,7 +179,7 @@ test.each([
     expect(await scene.run({ without, trusted })).toBe(true);
 
     expect(scene.said).toContainEqual(
-      expect.stringMatching(/^The store lacks the newer maps of osd.1 on node2\./),
+      expect.stringMatching(/^The store does not have the newer maps of osd.1 on node2\./),
     );
   },
 );

@@ -195,7 +195,7 @@ function troublesOfOsd(id: number, start: Start, { isUnderRook }: Restored): Tro
   if (deployment === undefined) {
     if (isUnderRook || !hasOperatorFinished(start)) return [];
     const help =
-      "check that spec.storage selects its disk; the status of the CephCluster says what the operator has found";
+      "check that spec.storage selects its disk; the status message of the CephCluster says what the operator has found";
     return [{ object, trouble: { what: "gets no Deployment", since: undefined, help } }];
   }
   const osd = osdOfDeployment(deployment);

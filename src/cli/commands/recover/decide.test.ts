@@ -105,7 +105,7 @@ describe("the cluster", () => {
       "restore old from a as d",
     );
     expect(outcome({ fsid: "second", osds: second }, { fsid: "old", abandoned: "typo" })).toMatch(
-      /go on with --abandon second,/,
+      /continue with --abandon second,/,
     );
     const choices = { without: [], mayRebuild: false, abandoned: "second" };
     expect(decide({ ...usual, fsid: "second", osds: second }, choices)).toMatchObject({
@@ -202,7 +202,7 @@ describe("a store counts only", () => {
     const found = { osds: [osd(0), osd(1, { epoch: 51 })], stores: [] };
     const without = ["osd.1"];
     expect(outcome(found, { without, trusted: "mon.a" })).toMatch(
-      /^a rebuilt store would lack the newer maps of osd.1 .* --trust mon.b$/,
+      /^a rebuilt store would not have the newer maps of osd.1 .* --trust mon.b$/,
     );
     expect(outcome(found, { without, trusted: "mon.b" })).toBe("rebuild old from 0 as b");
     expect(outcome(found, { without: ["osd.0"] })).toBe("rebuild old from 1 as b");
@@ -403,7 +403,7 @@ describe("the store", () => {
       outcome({ encrypted: [{ ...fitting, fsid: "new" }], fsid: "new" }, { fsid: "old" }),
     ).toMatch(/which has OSDs too/);
     expect(outcome({ ...found, encrypted: [unmarked] })).toMatch(
-      /no header names their cluster; give its fsid with --fsid$/,
+      /no header specifies their cluster; give its fsid with --fsid$/,
     );
     expect(outcome({ ...found, encrypted: [unmarked] }, { fsid: "old" })).toMatch(/^rebuild old /);
   });

@@ -8,7 +8,7 @@ export function explainFilesystems(filesystems: readonly PlannedFilesystem[]): s
     return [
       explainPools(filesystem),
       isUnconfirmed &&
-        `Only the spec names the first data pool of ${name}. If the stopped OSDs show an older one, the command will then ask for --first-pool. If dataPools has always begun with this pool, add --first-pool ${name}=${dataPools[0]} now.`,
+        `Only the spec specifies the first data pool of ${name}. If the stopped OSDs show an older one, the command will then ask for --first-pool. If dataPools has always begun with this pool, add --first-pool ${name}=${dataPools[0]} now.`,
       otherIds.length > 0 &&
         `PersistentVolumes of ${name} with the id ${otherIds.join(" or ")} in their handles will not mount. If the file system had that id last, add --fs-id ${name}=ID.`,
     ].filter((line) => line !== false);
@@ -34,26 +34,26 @@ function explainPools({ name, metadataPool, dataPools, id, evidence }: PlannedFi
 export function explainFilesystemRefusal(refusal: FilesystemRefusal): string {
   const { name } = refusal;
   const leaveOut = `--without fs.${name}`;
-  const waysWithRanks = `go on with ${leaveOut}, and recover it by hand; or, if it had only one rank when the mons were lost, go on with --one-rank ${name}`;
+  const waysWithRanks = `continue with ${leaveOut}, and recover it manually; or, if it had only one rank when the mons were lost, continue with --one-rank ${name}`;
   switch (refusal.type) {
     case "filesystemUnknown":
-      return `the pools have the file system ${name}, which has no CephFilesystem; create that as it was, or go on with ${leaveOut}`;
+      return `the pools have the file system ${name}, which has no CephFilesystem; create that as it was, or continue with ${leaveOut}`;
     case "severalRanks":
-      return `CephFilesystem ${name} has an activeCount above 1, and Ceph recovers only one rank; go on with ${leaveOut}, and recover it by hand; lowering activeCount now does not merge the ranks`;
+      return `CephFilesystem ${name} has an activeCount above 1, and Ceph recovers only one rank; continue with ${leaveOut}, and recover it manually; lowering activeCount now does not merge the ranks`;
     case "hadSeveralRanks":
       return `file system ${name} has ${refusal.evidence.ranks} ranks in ${refusal.evidence.source}, and Ceph recovers only one; ${waysWithRanks}`;
     case "reportedSeveralRanks":
-      return `the status of CephFilesystem ${name} names the active MDSs ${sayObjects(refusal.mdss)}, and Ceph recovers only one rank; ${waysWithRanks}`;
+      return `the status of CephFilesystem ${name} lists the active MDSs ${sayObjects(refusal.mdss)}, and Ceph recovers only one rank; ${waysWithRanks}`;
     case "firstPoolUnknown":
-      return `${refusal.pool ?? "the first of dataPools"} is not a data pool of file system ${name}; name the pool that the file system was created with in --first-pool ${name}=POOL, or go on with ${leaveOut}`;
+      return `${refusal.pool ?? "the first of dataPools"} is not a data pool of file system ${name}; name the pool that the file system was created with in --first-pool ${name}=POOL, or continue with ${leaveOut}`;
     case "firstPoolDisproved":
-      return `the first data pool of file system ${name} is ${refusal.pool} in ${refusal.evidence.source}, and Ceph never changes that; take ${name} out of --first-pool, or go on with ${leaveOut}`;
+      return `the first data pool of file system ${name} is ${refusal.pool} in ${refusal.evidence.source}, and Ceph never changes that; take ${name} out of --first-pool, or continue with ${leaveOut}`;
     case "firstPoolInDoubt": {
       const { ofSpec, hint } = refusal;
-      const bySpec = ofSpec === undefined ? "names no data pool" : `begins with ${ofSpec}`;
+      const bySpec = ofSpec === undefined ? "specifies no data pool" : `begins with ${ofSpec}`;
       const byHint =
         hint.by === "status"
-          ? `its status names ${hint.pool} as the first`
+          ? `its status lists ${hint.pool} as the first`
           : `the oldest is ${hint.pool}`;
       const advice =
         hint.by === "status"
@@ -64,10 +64,10 @@ export function explainFilesystemRefusal(refusal: FilesystemRefusal): string {
     case "idInDoubt": {
       const { ids, evidence } = refusal;
       const byVolumes = `its PersistentVolumes have the ${plural(ids.length, "id")} ${sayObjects(ids.map(String))}`;
-      const goOn = `whose volumeHandle has it in the 16 hex digits before the uuid, and go on with --fs-id ${name}=ID`;
+      const goOn = `whose volumeHandle has it in the 16 hex digits before the uuid, and continue with --fs-id ${name}=ID`;
       return evidence === undefined
         ? `no backup or store shows the id of file system ${name}, and ${byVolumes}; give a backup with --from, or take the id from the newest volume, ${goOn}`
-        : `file system ${name} has the id ${evidence.id} in ${evidence.source}, but ${byVolumes}; go on with --fs-id ${name}=${evidence.id} unless the file system was created again since; in that case, take the id from a volume that worked until the loss, ${goOn}`;
+        : `file system ${name} has the id ${evidence.id} in ${evidence.source}, but ${byVolumes}; continue with --fs-id ${name}=${evidence.id} unless the file system was created again since; in that case, take the id from a volume that worked until the loss, ${goOn}`;
     }
   }
 }

@@ -56,7 +56,7 @@ function sayCause(obstacle: OsdObstacle, namespace: string): string {
     case "formerNode": {
       const nodeSelector = { [hostnameLabel]: obstacle.osd.place };
       const patch = JSON.stringify({ spec: { template: { spec: { nodeSelector } } } });
-      return `cannot start while its Deployment asks for the former node ${obstacle.hostname}, which Rook does not correct; run: kubectl -n ${namespace} patch deployment ${obstacle.deployment} -p '${patch}'`;
+      return `cannot start while its Deployment asks for the previous node ${obstacle.hostname}, which Rook does not correct; run: kubectl -n ${namespace} patch deployment ${obstacle.deployment} -p '${patch}'`;
     }
   }
 }

@@ -131,7 +131,7 @@ export function explainRisks(
   );
   return [
     newer.length > 0 &&
-      `The store lacks the newer maps of ${sayOsds(newer)}. --without does not keep OSDs from running, and they DELETE the pools that the store does not know; take them out of --without, unless you give up those pools.`,
+      `The store does not have the newer maps of ${sayOsds(newer)}. --without does not keep OSDs from running, and they DELETE the pools that the store does not know; take them out of --without, unless you give up those pools.`,
     plan.type !== "rebuild" &&
       trusted !== undefined &&
       `With --trust, the store of ${trusted} may serve even if no OSD can be compared with it. ${oldStoreRisk}.`,
@@ -145,7 +145,7 @@ export function explainRisks(
 }
 
 const trustAnyway = (mon: string) =>
-  `--without keeps no OSD from starting, and one with a newer map DELETES the pools that the store does not know; to give those up, go on with --trust mon.${mon}`;
+  `--without keeps no OSD from starting, and one with a newer map DELETES the pools that the store does not know; to give those up, continue with --trust mon.${mon}`;
 
 const oldStoreRisk =
   "If it is older than the OSDs, they DELETE the pools that it does not know, with their data";
@@ -156,7 +156,7 @@ export function explainOthers(clusters: readonly Stored<KubeObject>[]): string[]
   return homes === ""
     ? []
     : [
-        `The CephClusters are in ${homes}; to recover one of them, do not go on, and give its namespace with -n.`,
+        `The CephClusters are in ${homes}; to recover one of them, do not continue, and give its namespace with -n.`,
       ];
 }
 
@@ -178,7 +178,7 @@ export function explainMounts(
   const causes = {
     rebuilt: "A rebuilt mon does not accept the tickets of earlier clients",
     moved:
-      "The new mon has another address than the former ones, which mirror peers and external consumers need too",
+      "The new mon has another address than the previous ones, which mirror peers and external consumers need too",
     unknown:
       "If the interrupted run has rebuilt the store or changed the mons' address, earlier clients do not reconnect",
   };
@@ -226,7 +226,7 @@ export function explainPlan(
       if (plan.name === plan.store.name)
         return [
           ...steps(
-            `go on with ${sayStore(plan.store)}, which an interrupted run has prepared`,
+            `continue with ${sayStore(plan.store)}, which an interrupted run has prepared`,
             ...rest,
           ),
           ...(backup
@@ -250,7 +250,7 @@ export function explainPlan(
           `rebuild a store from ${plan.osds.length + plan.hidden} OSDs for the only mon, ${plan.name} on ${plan.node}`,
           ...rest,
         ),
-        "Pools and their data stay. A rebuilt store lacks:",
+        "Pools and their data are kept. A rebuilt store does not have:",
         ...explainLost({ store: plan.source, backup }),
         "Mounted volumes stop working until their Pods restart.",
       ];
@@ -262,7 +262,7 @@ export function explainRook(rook: Rook | undefined): string[] {
   if (rook === undefined) return [];
   return [
     `It first stops Rook's operator in namespace ${rook.namespace}, for all its clusters, and starts it again when the recovery is finished.`,
-    "By going on, also with --yes, you confirm that you have SUSPENDED Flux, Argo CD and whatever else would start that operator.",
+    "By continuing, also with --yes, you confirm that you have SUSPENDED Flux, Argo CD and whatever else would start that operator.",
   ];
 }
 
@@ -282,7 +282,7 @@ export function explainRefusal(refusal: Refusal): string {
   if ("store" in refusal || "stores" in refusal || "osds" in refusal) return explainStores(refusal);
   switch (refusal.type) {
     case "nothingFound":
-      return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, that all nodes have joined Kubernetes, and that PVCs are Bound and have their former names and labels";
+      return "the nodes have neither OSDs nor a mon store with OSDs; check dataDirHostPath, that all nodes have joined Kubernetes, and that PVCs are Bound and have their previous names and labels";
     case "onlyOtherClusters":
       return `the nodes have only OSDs of CephClusters in other namespaces (fsid ${refusal.fsids.join(", ")}), so this namespace has nothing to recover; leave these disks to their clusters, which kubectl get cephcluster --all-namespaces lists`;
     case "severalClusters":
@@ -290,19 +290,19 @@ export function explainRefusal(refusal: Refusal): string {
     case "unknownFsid":
       return `--fsid is ${refusal.fsid}, but the nodes have data of ${refusal.fsids.join(" and ") || "no cluster"} for this namespace`;
     case "clusterInUse":
-      return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data; if nobody needs it, go on with --abandon ${refusal.fsid}, which gives up the data on its OSDs`;
+      return `Secret ${names.identity} belongs to cluster ${refusal.fsid}, which has OSDs too; the command does not replace a cluster that may have data; if nobody needs it, continue with --abandon ${refusal.fsid}, which gives up the data on its OSDs`;
     case "stretched":
       return "the store is that of a stretch cluster; this command cannot recover such a cluster";
     case "claimsLocked":
       return `no mon store can be used, and the command has no passphrase that opens ${refusal.places.join(", ")}; it reads those in Secrets, and none in Vault; restore Secret ${passphraseName("PVC")}, also with --from, or a mon's volume, or rebuild from the other OSDs with --without ${refusal.places.join(",")}; a rebuild stops all OSDs, and one whose passphrase is lost never starts again`;
     case "claimsUnmarked":
-      return `only the encrypted ${refusal.places.join(", ")} may have OSDs, and no header names their cluster; give its fsid with --fsid`;
+      return `only the encrypted ${refusal.places.join(", ")} may have OSDs, and no header specifies their cluster; give its fsid with --fsid`;
     case "osdsMissing": {
       const osds = refusal.ids.map((id) => `osd.${id}`);
-      return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes, disks and PVCs, or, at the risk that they delete newer pools if they return, go on with --without ${osds.join(",")}`;
+      return `the command cannot read ${osds.join(", ")}, so a newer map or mon store may exist; bring back the nodes, disks and PVCs, or, at the risk that they delete newer pools if they return, continue with --without ${osds.join(",")}`;
     }
     case "osdsEncrypted":
-      return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, and the command can read them in none, so it rebuilds none; do not reboot their nodes, where the devices are still unlocked, and run the command with --from and a backup that has these passphrases, or restore a mon's folder`;
+      return `only the mon stores had the passphrases of ${refusal.ids.map((id) => `osd.${id}`).join(", ")}, and the command can read them in none, so it rebuilds none; do not reboot their nodes, where the devices are still unlocked, and run the command with --from and a backup that has these passphrases, or restore a mon's directory`;
     case "osdsLocked": {
       const osds = refusal.ids.map((id) => `osd.${id}`);
       return `the command has no passphrase that opens ${osds.join(", ")}; run it with --from and a backup that has these passphrases, or rebuild from the other OSDs with --without ${osds.join(",")}`;
@@ -320,27 +320,27 @@ function explainStores(refusal: OfStores): string {
       return `the freshest store, that of ${sayStore(store)}, has OSD map ${store.osdEpoch}, but osd.${osd.id} on ${osd.place} has ${osd.epoch}; bring back the node with a newer store, or ${first}rebuild one from the OSDs with --rebuild${refusal.mayBeTrusted ? `. ${trustAnyway(store.name)}` : ""}`;
     }
     case "newerLeftOut":
-      return `a rebuilt store would lack the newer maps of ${sayOsds(refusal.osds)}; take the OSDs out of --without. ${trustAnyway(refusal.mon)}`;
+      return `a rebuilt store would not have the newer maps of ${sayOsds(refusal.osds)}; take the OSDs out of --without. ${trustAnyway(refusal.mon)}`;
     case "storeNotCompared":
-      return `the command can read no OSD that is up in the store of ${sayStore(refusal.store)}, so it cannot tell whether that store is current. ${oldStoreRisk}; bring back such an OSD, give a backup with its passphrase in --from, use --rebuild if the cluster has replaced all its OSDs since, or, if you are sure that no mon has run since this one, go on with --trust mon.${refusal.store.name}`;
+      return `the command can read no OSD that is up in the store of ${sayStore(refusal.store)}, so it cannot tell whether that store is current. ${oldStoreRisk}; bring back such an OSD, give a backup with its passphrase in --from, use --rebuild if the cluster has replaced all its OSDs since, or, if you are sure that no mon has run since this one, continue with --trust mon.${refusal.store.name}`;
     case "osdsUnknown":
-      return `the store of ${sayStore(refusal.store)} does not know ${sayOsds(refusal.osds)}, which the command cannot open; if those have your data, bring back a mon's folder, or give a backup with their passphrases in --from; if they were removed from the cluster, go on with ${withoutOsds(refusal.osds)}`;
+      return `the store of ${sayStore(refusal.store)} does not know ${sayOsds(refusal.osds)}, which the command cannot open; if those have your data, bring back a mon's directory, or give a backup with their passphrases in --from; if they were removed from the cluster, continue with ${withoutOsds(refusal.osds)}`;
     case "storeOfSuccessor":
-      return `${sayStore(refusal.store)} has started empty with the fsid of an earlier cluster, and does not know its ${sayOsds(refusal.osds)}; to get that cluster back, go on with --rebuild, which gives up the data on the new OSDs; to keep the new cluster, go on with ${withoutOsds(refusal.osds)}`;
+      return `${sayStore(refusal.store)} has started empty with the fsid of an earlier cluster, and does not know its ${sayOsds(refusal.osds)}; to get that cluster back, continue with --rebuild, which gives up the data on the new OSDs; to keep the new cluster, continue with ${withoutOsds(refusal.osds)}`;
     case "twoHistories":
-      return `the newest OSD map is of a later cluster with the same fsid, which does not know ${sayOsds(refusal.osds)}; name the OSDs of the cluster that you give up in --without, as osd.UUID; to give up the earlier one, go on with ${withoutOsds(refusal.osds)}`;
+      return `the newest OSD map is of a later cluster with the same fsid, which does not know ${sayOsds(refusal.osds)}; name the OSDs of the cluster that you give up in --without, as osd.UUID; to give up the earlier one, continue with ${withoutOsds(refusal.osds)}`;
     case "osdsDuplicated":
       return `several disks show the same OSD (${sayOsds(refusal.osds)}): they are one shared disk, which the command must not open twice, or one is a copy that may be old; keep their data, and detach all but the one on which the OSD ran last, or name the other nodes in --without`;
     case "quorumUnread":
       return `the command cannot verify a copy of the store of ${sayFailures(refusal.stores)}, and stops no mon that is in quorum; check that the nodes have free space for a copy, and run the command again; if the store is damaged, first scale the Deployment of its mon to 0`;
     case "noRoom":
-      return `the disk is too full for copies of the store of ${sayFailures(refusal.stores)}; free space for dataDirHostPath and the kubelet's folder, but remove no mon's folder; or, at the risk of losing the freshest store, go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
+      return `the disk is too full for copies of the store of ${sayFailures(refusal.stores)}; free space for dataDirHostPath and the kubelet's directory, but remove no mon's directory; or, at the risk of losing the freshest store, continue with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
     case "storesNewer":
-      return `a newer Ceph than the image has probably written the store of ${refusal.stores.map(sayStore).join(", ")}, as after a restore of etcd; set cephVersion.image to the image that ran last, and run the command again only if the cluster does not become Ready; if the spec has that image, the store is damaged: go on with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
+      return `a newer Ceph than the image has probably written the store of ${refusal.stores.map(sayStore).join(", ")}, as after a restore of etcd; set cephVersion.image to the image that ran last, and run the command again only if the cluster does not become Ready; if the spec has that image, the store is damaged: continue with --without ${refusal.stores.map(({ name }) => `mon.${name}`).join(",")}`;
     case "toolCrashed": {
       const stores = refusal.stores.map((store) => `the store of ${sayStore(store)}`);
       const unread = [...stores, ...refusal.osds.map((osd) => sayOsds([osd]))];
-      return `a program of Ceph crashed while it read ${unread.join(", ")}, and reported no damage, so the data may be intact; check that the nodes have free memory, and run the command again; if the program crashes again, set cephVersion.image to the newest patch version of the same Ceph release`;
+      return `a program of Ceph crashed while it read ${unread.join(", ")}, and reported no damage, so the data may be intact; check that the nodes have free memory, and run the command again; if the program crashes again, set cephVersion.image to the newest patch version of the same Ceph version`;
     }
     case "storesDamaged":
       return `no store can be used, and Ceph cannot read that of ${refusal.stores.map(sayStore).join(", ")}; repair one, or rebuild one from the OSDs with --rebuild`;

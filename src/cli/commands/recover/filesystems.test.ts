@@ -251,7 +251,7 @@ describe("a rebuild", () => {
     const { code, output } = await recoverIn(world);
 
     expect([code, output]).toEqual([1, expect.stringContaining("the oldest is myfs-first")]);
-    expect(output).toMatch(/Only the spec names .*--first-pool myfs=myfs-fast now\.\nWaiting/);
+    expect(output).toMatch(/Only the spec specifies .*--first-pool myfs=myfs-fast now\.\nWaiting/);
     expect(output).toMatch(/--first-pool myfs=POOL; .* the spec is right if you have never/);
     expect(output).not.toContain("myfs=myfs-first");
     expect(output).not.toContain("Rebuilding");

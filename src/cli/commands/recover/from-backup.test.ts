@@ -144,7 +144,9 @@ describe("the recovery of encrypted OSDs without Kubernetes and mon stores", () 
       expect.stringMatching(/osd\.0 on node1: cluster \S+, encrypted, its passphrase fits$/),
     );
     expect(said).toContainEqual(
-      expect.stringContaining("lacks: ConfigMap (1), PersistentVolume (1), CephCluster (1)"),
+      expect.stringContaining(
+        "does not have: ConfigMap (1), PersistentVolume (1), CephCluster (1)",
+      ),
     );
     expect(pods).toContain("jackdaw-recover");
     expect(

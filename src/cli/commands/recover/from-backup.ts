@@ -133,7 +133,7 @@ export async function requireFittingSecrets(
     if (place === undefined || passphrase === undefined) continue;
     if (!(await onNode(place.name, "tryPassphrase", { passphrase })).fits)
       throw new RecoveryError(
-        `the backup's passphrase does not open ${place.name}; use a backup from after the last rotation, or go on with --without ${place.name}`,
+        `the backup's passphrase does not open ${place.name}; use a backup from after the last rotation, or continue with --without ${place.name}`,
       );
   }
 }
@@ -221,10 +221,10 @@ export async function explainMissing(
   if (missing.length === 0) return [];
   const others = await claimsWithOtherVolumes(kube, missing);
   return [
-    `From the backup, it will create what Kubernetes lacks: ${countKinds(missing.map(({ object }) => object))}`,
+    `From the backup, it will create what Kubernetes does not have: ${countKinds(missing.map(({ object }) => object))}`,
     missing.some(({ kind }) => kind === PersistentVolume) &&
       "The PersistentVolumes get the policy Retain, and are reserved for their PVCs.",
     others.length > 0 &&
-      `These PVCs already have another volume, and get their former one only if you create them again: ${others.join(", ")}`,
+      `These PVCs already have another volume, and get their previous one only if you create them again: ${others.join(", ")}`,
   ].filter((line) => line !== false);
 }

@@ -163,7 +163,7 @@ export async function startPods(
     app === dryRun
       ? "; only without --dry-run does it get the priority for a full node or disk"
       : "";
-  const orWithout = (place: string) => `or go on with --without ${place}${ofDryRun}`;
+  const orWithout = (place: string) => `or continue with --without ${place}${ofDryRun}`;
   await removePods(tools, context.namespace, app);
   await waitUntilClear(clock, 120, async () => {
     const left = await kube.list(Pod, { namespace: context.namespace, labels: { app } });

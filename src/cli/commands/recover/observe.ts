@@ -169,7 +169,7 @@ export async function siteOf(
   const ofNodes = nodes
     .map(hostnameOf)
     .map((hostname) => ({ name: hostname, hostname, claims: [] }));
-  const ofSilent = `a node that is not Ready may have the freshest mon store; bring back ${silent.join(", ")}, or go on with --without ${silent.join(",")}`;
+  const ofSilent = `a node that is not Ready may have the freshest mon store; bring back ${silent.join(", ")}, or continue with --without ${silent.join(",")}`;
   return {
     cluster,
     context,

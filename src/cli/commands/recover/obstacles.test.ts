@@ -127,7 +127,7 @@ test("no mon stops if the operator would start none", async () => {
 test("a mon that has no folder cannot be left out", async () => {
   const scene = await createRecoveryScene();
   await expect(scene.run({ without: ["mon.x"] })).rejects.toThrow(
-    "no node or PVC has a folder of mon.x",
+    "no node or PVC has a directory of mon.x",
   );
 });
 

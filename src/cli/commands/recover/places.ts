@@ -98,7 +98,7 @@ export async function claimPlaces(
     // its node shows an OSD that runs, but no Pod could open it once it has stopped
     if (isDeleted)
       obstacles.push(
-        `${name} is being deleted; create it ${createAgain}, or go on with --without ${name}`,
+        `${name} is being deleted; create it ${createAgain}, or continue with --without ${name}`,
       );
     else if (obstacle === undefined)
       places.push({
@@ -110,7 +110,7 @@ export async function claimPlaces(
       });
     else if (mon !== undefined)
       obstacles.push(
-        `${name} may have the freshest mon store, but ${obstacle}, or go on with --without ${name}`,
+        `${name} may have the freshest mon store, but ${obstacle}, or continue with --without ${name}`,
       );
   }
   return {

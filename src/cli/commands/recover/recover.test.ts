@@ -437,7 +437,7 @@ describe("the command refuses", () => {
 
   test("while a node is not Ready", async () => {
     const scene = await changed(cutOff);
-    await expect(scene.run()).rejects.toThrow("bring back node1, or go on with --without node1");
+    await expect(scene.run()).rejects.toThrow("bring back node1, or continue with --without node1");
   });
 
   test("while a mon may run on a node that is cut off", async () => {

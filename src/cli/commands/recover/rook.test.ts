@@ -284,7 +284,7 @@ describe("if somebody starts Rook, even for a moment, the command ends", () => {
 
     expect(scene.writes.at(-1)).toBe(write);
     expect(scene.said.at(-1)).toMatch(
-      /^Rook's operator stays stopped; do not start it, .* recovery in rook-ceph is finished$/,
+      /^Rook's operator remains stopped; do not start it, .* recovery in rook-ceph is finished$/,
     );
     await scene.world.clock.advance(5000);
     expect(

@@ -105,7 +105,7 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
     async requireStopped() {
       if (stoppedAt !== undefined && versionOf(await kube.get(Deployment, key)) !== stoppedAt)
         throw new RecoveryError(
-          `somebody has changed Deployment ${namespace}/${operatorName}, so Rook's operator may undo the recovery; suspend Flux, Argo CD or whatever manages it, and run the command again at once`,
+          `somebody has changed Deployment ${namespace}/${operatorName}, so Rook's operator may undo the recovery; suspend Flux, Argo CD or whatever manages it, and run the command again immediately`,
         );
     },
     async start() {
@@ -122,7 +122,7 @@ function control({ kube, clock, say }: RecoveryTools, found: Stored<Deployment>)
       const homes = (await kube.list(CephCluster)).map(namespaceOf);
       const strays = waiting.filter((each) => !homes.includes(each));
       return [
-        `Rook's operator stays stopped; do not start it, and keep GitOps suspended, until the recovery in ${waiting.join(", ")} is finished`,
+        `Rook's operator remains stopped; do not start it, and keep GitOps suspended, until the recovery in ${waiting.join(", ")} is finished`,
         ...strays.map(
           (each) =>
             `If ${each} was the wrong namespace, run kubectl -n ${each} delete configmap ${names.recovery}, and then this command in the right one`,

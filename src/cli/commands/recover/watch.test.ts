@@ -306,7 +306,7 @@ describe("the watch after a recovery", () => {
 
     expect(code).toBe(2);
     expect(output).toMatch(
-      /NOT serve yet: it lacks active placement groups.\n.*bring back osd.1 and osd.2.* .mgr min_size 1\n/,
+      /NOT serve yet: it is missing active placement groups.\n.*bring back osd.1 and osd.2.* .mgr min_size 1\n/,
     );
     expect(output).not.toMatch(advisesRecovery);
     expect((await watchIn(world, { without: ["osd.1"] })).output).not.toContain("min_size");

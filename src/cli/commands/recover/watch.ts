@@ -15,7 +15,7 @@ const exits = { done: 0, hindered: 2 } as const;
 type Sight = Progress | { readonly failure: string };
 
 const nextSteps =
-  "If Kubernetes has lost PersistentVolumes or bucket claims, go on with: jackdaw recover volumes, and jackdaw recover buckets";
+  "If Kubernetes has lost PersistentVolumes or bucket claims, continue with: jackdaw recover volumes, and jackdaw recover buckets";
 
 /**
  * Watches the daemons start after a recovery, and says "recovered" only once they serve. Resolves
@@ -41,7 +41,7 @@ export async function watchStart(
   const goOn = `jackdaw status -n ${namespace} --wait`;
   if ("failure" in last) {
     say(
-      `${timeIsUp}, and the command cannot see the daemons: ${last.failure}. Go on with: ${goOn}`,
+      `${timeIsUp}, and the command cannot see the daemons: ${last.failure}. Continue with: ${goOn}`,
     );
     return exits.done;
   }
@@ -51,7 +51,7 @@ export async function watchStart(
     ...explainTroubles(troublesBesideObstacles(last), clock.now()),
   ];
   if (causes.length > 0) {
-    say(`Cluster ${fsid} does NOT serve yet: it lacks ${sayLacks(last.lacks)}.`);
+    say(`Cluster ${fsid} does NOT serve yet: it is missing ${sayLacks(last.lacks)}.`);
     for (const cause of causes) say(`  - ${cause}`);
     say(`The mons need no further recovery. Remove these obstacles, and then watch with: ${goOn}`);
     return exits.hindered;
@@ -96,7 +96,7 @@ const mayEndByItself = (lack: Lack) => lack.type !== "filesystem" || lack.hasObj
 
 function sayWaits(progress: Progress, now: number): string[] {
   if (isOver(progress)) return [];
-  const lacks = `the cluster lacks ${sayLacks(progress.lacks)}`;
+  const lacks = `the cluster is missing ${sayLacks(progress.lacks)}`;
   return [
     lacks,
     ...explainInactivePgs(progress.lacks),

@@ -165,7 +165,7 @@ async function addKubernetes(draft: Draft, sources: Sources): Promise<void> {
   const knowsSecrets = lists.every(({ kind, found }) => kind !== Secret || found !== undefined);
   if (!knowsSecrets)
     return void missing.push(
-      "logs: without the right to list Secrets, their values cannot be removed from logs",
+      "logs: without the permission to list Secrets, their values cannot be removed from logs",
     );
   await addLogs(
     draft,

@@ -357,7 +357,7 @@ describe("a report", () => {
     expect(Object.keys(files).filter((path) => /\.log$|^ceph\//.test(path))).toEqual([]);
     expect(files["namespaces/rook-ceph/pods.yaml"]).toContain("rook-ceph-osd-0");
     expect(files["missing.txt"]).toMatch(
-      /^ceph: no quorum\nlogs: without the right.*\nnamespaces\/rook-ceph\/secrets.yaml: not allowed\n$/,
+      /^ceph: no quorum\nlogs: without the permission.*\nnamespaces\/rook-ceph\/secrets.yaml: not allowed\n$/,
     );
   });
 

@@ -93,11 +93,11 @@ function explainReport({ missing }: Report, file: string, width: number): string
     missing.length === 0
       ? []
       : [
-          "It lacks:",
+          "It does not contain:",
           ...missing.slice(0, mostNamed).map((line) => wrap(printable(line), width, "  ", "    ")),
           ...more,
         ];
   const advice =
-    "Secrets are withheld, but it names nodes, addresses, pools, buckets and users. Look through it before you publish it.";
+    "Secrets are withheld, but it lists nodes, addresses, pools, buckets and users. Look through it before you publish it.";
   return `${[`Wrote ${file}`, ...lacks, wrap(advice, width)].join("\n")}\n`;
 }

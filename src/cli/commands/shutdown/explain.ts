@@ -25,7 +25,7 @@ const ofLacks: Readonly<Record<string, string>> = { mgr: "an active mgr", pgs: "
 
 /** What the Ceph of a namespace lacks. */
 export function sayLacks({ namespace }: Home, lacks: readonly string[]): string {
-  return `Ceph in ${namespace} lacks ${sayObjects(lacks.map((lack) => ofLacks[lack] ?? lack.replace(/^fs\./, "an MDS for ")))}`;
+  return `Ceph in ${namespace} is missing ${sayObjects(lacks.map((lack) => ofLacks[lack] ?? lack.replace(/^fs\./, "an MDS for ")))}`;
 }
 
 export const saySilent = ({ namespace }: Home, words: string): string =>
@@ -75,7 +75,7 @@ export function explainPlan({ clusters, nodes, pods, knowsServices }: Seen, plan
     ...(knowsServices
       ? []
       : [
-          "without the right to list all Services, the command cannot find applications that export a volume by NFS: stop their clients yourself",
+          "without the permission to list all Services, the command cannot find applications that export a volume by NFS: stop their clients yourself",
         ]),
     ...explainStaying(plan.users),
     ...explainClaims(clusters),
@@ -109,7 +109,7 @@ export function explainObstacles({
     ...(unowned.length === 0
       ? []
       : [
-          `no controller would create ${sayAll("Pod", unowned)} again; to end them for good, add --force`,
+          `no controller would create ${sayAll("Pod", unowned)} again; to end them permanently, add --force`,
         ]),
     ...(budgets.length === 0
       ? []
@@ -125,7 +125,7 @@ export function explainStaying(users: readonly User[]): string[] {
     const pods = users.filter(({ stays }) => stays === why).map(({ pod }) => pod);
     return pods.length === 0
       ? []
-      : [`the volumes of ${sayAll("Pod", pods)} stay mounted: ${words}`];
+      : [`the volumes of ${sayAll("Pod", pods)} remain mounted: ${words}`];
   };
   return [
     ...say(

@@ -195,7 +195,7 @@ describe("a shutdown and a start", () => {
     for (const node of ["node1", "node3", "node4"]) await restorePower(world, node);
 
     expect(await scene.start({ timeoutMs: 120_000 })).toBe(2);
-    expect(lastWait(scene)).toBe("Waiting: Ceph in rook-ceph lacks mon.b and osd.1");
+    expect(lastWait(scene)).toBe("Waiting: Ceph in rook-ceph is missing mon.b and osd.1");
     await live(world, 1200);
     expect((await sayOf(world)).message).toContain("but its start has begun");
     cordon(scene.user, "node3", true);
@@ -355,7 +355,7 @@ describe("a shutdown", () => {
     expect(await scene.shutdown()).toBe(2);
 
     expect(scene.said.at(-2)).toMatch(
-      /^The shutdown is NOT complete: the volumes of Pod shop\/agent-\S+ stay mounted/,
+      /^The shutdown is NOT complete: the volumes of Pod shop\/agent-\S+ remain mounted/,
     );
     expect(scene.writes.filter((write) => write === "evict agent")).toHaveLength(evictions);
   });
@@ -379,7 +379,7 @@ describe("a shutdown", () => {
 
     expect([await scene.shutdown(), scene.said.at(-2)]).toEqual([
       2,
-      expect.stringContaining("the volumes of Pod shop/job stay mounted"),
+      expect.stringContaining("the volumes of Pod shop/job remain mounted"),
     ]);
   });
 

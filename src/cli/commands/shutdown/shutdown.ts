@@ -175,7 +175,7 @@ function memoryOf({ evictions, created }: Run): Memory {
 function giveUp({ say }: Run, why: string): number {
   say(`The shutdown is NOT complete: ${why}.`);
   say(
-    "A node that goes off now may hang, or lose data. Run the command again to go on, or undo it with: jackdaw start",
+    "A node that goes off now may hang, or lose data. Run the command again to continue, or undo it with: jackdaw start",
   );
   return exits.unfinished;
 }

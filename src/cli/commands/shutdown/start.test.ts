@@ -81,7 +81,7 @@ describe("a start", () => {
 
     expect([await scene.start({ timeoutMs: 10_000 }), lastWait(scene)]).toEqual([
       2,
-      "Waiting: Ceph in rook-ceph lacks active PGs",
+      "Waiting: Ceph in rook-ceph is missing active PGs",
     ]);
   });
 

@@ -60,7 +60,7 @@ export async function start(tools: Tools, { timeoutMs, isForced }: StartOptions)
       `The start is NOT complete: the time is up after ${timeoutMs / 1000} s. To see why, run: jackdaw status`,
     );
     tools.say(
-      "Run the command again to wait longer. With --force it ends the shutdown at once, and Ceph and the operator replace what is missing.",
+      "Run the command again to wait longer. With --force it ends the shutdown immediately, and Ceph and the operator replace what is missing.",
     );
     return exits.unfinished;
   }
@@ -156,7 +156,7 @@ async function finish(tools: Tools, home: ShutHome, isForced: boolean): Promise<
         ? []
         : [sayLacks(home, lacks)];
   if (waits.length > 0 && !isForced) return waits;
-  for (const wait of waits) tools.say(`Going on although ${wait}.`);
+  for (const wait of waits) tools.say(`Continuing although ${wait}.`);
   if (setsNoout && state.type === "answered") await setOsdFlag(state.ceph, "noout", false);
   else if (setsNoout)
     tools.say(

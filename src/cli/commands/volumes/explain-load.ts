@@ -57,7 +57,7 @@ const gaps: Readonly<Record<Gap, string>> = {
   NotFound: "the command found no image or subvolume",
   ThroughNfs: "an NFS server counts all its exports together",
   NotAmongBusiest: `Ceph reports only the ${imagesInAnswer} busiest images`,
-  CountersReset: "the mgr began to count anew; run the command again",
+  CountersReset: "the mgr began to count again; run the command again",
   SilentClient:
     "a client reports no figures to the MDS, so its requests are missing; it may have an old kernel, or have mounted just now",
 };

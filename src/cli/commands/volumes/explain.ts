@@ -28,7 +28,7 @@ const obstacles: Readonly<Record<Obstacle["type"], string>> = {
   claimUnknown:
     "The driver has recorded no PVC for these volumes. Name each with --claim VOLUME=NAMESPACE/NAME:",
   claimTemporary:
-    "A populator, such as that of VolSync or KubeVirt, has filled these volumes through temporary PVCs, and the driver has recorded only those. Name each real PVC with --claim VOLUME=NAMESPACE/NAME before you create it; otherwise it is filled anew, without its later data:",
+    "A populator, such as that of VolSync or KubeVirt, has filled these volumes through temporary PVCs, and the driver has recorded only those. Name each real PVC with --claim VOLUME=NAMESPACE/NAME before you create it; otherwise it is filled again, without its later data:",
   otherNamespace:
     "Several PVCs name these volumes in volumeName, or one outside the namespace that the driver has recorded. Choose one with --claim VOLUME=NAMESPACE/NAME:",
   severalVolumes:
@@ -60,7 +60,7 @@ const mismatches: Readonly<Record<Mismatch["type"], string>> = {
   tooSmall:
     "These PVCs ask for more than their volumes have, and do not bind. Lower the request, and raise it once they are bound:",
   boundToOther:
-    "These PVCs have already got new volumes, without their former data. Apply the PersistentVolumes first. Then stop the Pods, save what they have written, delete each PVC, and create it again:",
+    "These PVCs have already got new volumes, without their previous data. Apply the PersistentVolumes first. Then stop the Pods, save what they have written, delete each PVC, and create it again:",
 };
 
 function formatHeld({ orphan, claim, obstacle }: Held): string {
@@ -139,7 +139,7 @@ export function explainVolumePlan({
   const left = held.length === 0 ? "" : `; ${held.length} images or subvolumes get none, see above`;
   const summary =
     volumes.length + held.length === 0
-      ? "No image or subvolume lacks a PersistentVolume"
+      ? "No image or subvolume is missing a PersistentVolume"
       : `PersistentVolumes printed: ${volumes.length}${left}`;
   return [
     ...(guessed.length === 0 ? [] : [{ text, items: guessed }]),
@@ -156,21 +156,21 @@ export function explainVolumePlan({
 
 const heldBuckets: Readonly<Record<HeldBucket["type"], string>> = {
   claimUnknown:
-    "The users of these buckets come from Rook, and do not name their claims. Name each with --claim BUCKET=NAMESPACE/NAME:",
+    "The users of these buckets come from Rook, and do not specify their bucket claims. Name each with --claim BUCKET=NAMESPACE/NAME:",
   otherNamespace:
-    "These buckets come from other namespaces than those claims. To share one, name it in a StorageClass:",
+    "These buckets come from other namespaces than those bucket claims. To share one, name it in a StorageClass:",
   severalBuckets:
-    "Several buckets come from claims of the same name. Choose one with --claim BUCKET=NAMESPACE/NAME:",
+    "Several buckets come from bucket claims of the same name. Choose one with --claim BUCKET=NAMESPACE/NAME:",
   noClass:
-    "These buckets need a StorageClass for their store. Create it, and the claim too if there are several, and run the command again:",
+    "These buckets need a StorageClass for their store. Create it, and the bucket claim too if there are several, and run the command again:",
   otherBucket:
-    "The claims of these buckets name other ones now. Give each a new claim in its namespace with --claim BUCKET=NAMESPACE/NAME:",
+    "The bucket claims of these buckets refer to other ones now. Give each a new bucket claim in its namespace with --claim BUCKET=NAMESPACE/NAME:",
   newBucketInUse:
-    "The claims of these buckets have got new ones, which have objects. To replace such a bucket, which stays in the store, add --claim BUCKET=NAMESPACE/NAME:",
+    "The bucket claims of these buckets have got new ones, which have objects. To replace such a bucket, which is kept in the store, add --claim BUCKET=NAMESPACE/NAME:",
   recordTaken:
-    "Other claims have the names of the ObjectBuckets for these. Choose another name with --claim BUCKET=NAMESPACE/NAME:",
+    "Other bucket claims have the names of the ObjectBuckets for these. Choose another name with --claim BUCKET=NAMESPACE/NAME:",
   spare:
-    "These buckets were replaced, and no claim uses them. If you need nothing in one, remove its user with radosgw-admin user rm --purge-data, which may also destroy versions under object lock:",
+    "These buckets were replaced, and no bucket claim uses them. If you need nothing in one, remove its user with radosgw-admin user rm --purge-data, which may also destroy versions under object lock:",
 };
 
 /** What `recover buckets` leaves alone, and then what it would do. */
@@ -196,14 +196,17 @@ export function explainBucketPlan({
     const instead =
       replaced === undefined
         ? ""
-        : `, in place of ${replaced.bucket}; restart the claim's Pods afterwards`;
+        : `, in place of ${replaced.bucket}; restart the bucket claim's Pods afterwards`;
     return `${keyOf(claim.metadata)}: ${bucket.bucket}, ${objectsIn(bucket)} objects${instead}`;
   });
   const warning =
-    "Go on only if no other Kubernetes cluster uses these buckets; otherwise choose claims with --only.";
+    "Continue only if no other Kubernetes cluster uses these buckets; otherwise choose bucket claims with --only.";
   return [
     ...left,
-    { text: "The command will give these claims their buckets and keys, with Retain:", items },
+    {
+      text: "The command will give these bucket claims their buckets and keys, with Retain:",
+      items,
+    },
     { text: warning, items: [] },
   ];
 }

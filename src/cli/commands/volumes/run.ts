@@ -88,7 +88,7 @@ export function readPairs(
       throw new SettingsError(`--${flag} is "${pair}"; write it as ${form}`);
     if (!known.includes(name))
       throw new SettingsError(
-        `--${flag} names "${name}", which the command has not found; run it without the flag to see the names`,
+        `--${flag} specifies "${name}", which the command has not found; run it without the flag to see the names`,
       );
     return [name, value] as const;
   });
@@ -268,7 +268,7 @@ export function runRecoverBuckets(
       for (const each of plan.returns) await returnBucket(kube, ceph, each);
       write(io.stdout, io, [
         {
-          text: "Done. The operator gives each of these claims its keys as soon as the claim exists.",
+          text: "Done. The operator gives each of these bucket claims its keys as soon as the claim exists.",
           items: [],
         },
       ]);

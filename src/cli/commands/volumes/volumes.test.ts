@@ -447,5 +447,7 @@ test("a flag about a volume takes its name as printed, and refuses what the comm
 
   expect(read("images/team/one=Block")).toEqual([["one", "Block"]]);
   expect(() => read("one=block")).toThrow('--mode is "one=block"; write it as VOLUME=Block');
-  expect(() => read("two=Block")).toThrow('--mode names "two", which the command has not found');
+  expect(() => read("two=Block")).toThrow(
+    '--mode specifies "two", which the command has not found',
+  );
 });

@@ -172,7 +172,7 @@ export function secretCause(
   return {
     code: "SecretMissing",
     link: "Class",
-    because: `StorageClass ${name} names the Secret ${path}, which does not exist`,
+    because: `StorageClass ${name} refers to the Secret ${path}, which does not exist`,
     help: [advise(help, command`kubectl get storageclass ${name} -o yaml`)],
   };
 }
@@ -242,7 +242,7 @@ export function claimCause({ csi, applications }: Observed, wait: Wait): Cause |
     return {
       code: "VolumeNotBound",
       link: "Volume",
-      because: "Kubernetes does not bind the PersistentVolume that it names",
+      because: "Kubernetes does not bind the PersistentVolume that it refers to",
       help: [help],
     };
   }
@@ -264,7 +264,9 @@ export function claimCause({ csi, applications }: Observed, wait: Wait): Cause |
       // it may wait for a volume that a user creates
       isDoubtful: !className && applications.subject === undefined,
       link: "Class",
-      because: className ? `StorageClass ${className} does not exist` : "it names no StorageClass",
+      because: className
+        ? `StorageClass ${className} does not exist`
+        : "it specifies no StorageClass",
       help: [
         advise(
           `create the class, or create the PVC again with another one; this cluster has ${classesOf() || "none"}`,
@@ -298,7 +300,7 @@ export function staticCause({ stage, volume }: Wait): Cause | undefined {
   const { name } = volume.metadata;
   const patch = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain" } });
   const words =
-    "give it the policy Retain, and delete the PersistentVolume; its data stays in Ceph";
+    "give it the policy Retain, and delete the PersistentVolume; its data is kept in Ceph";
   const help = [
     advise(
       words,
@@ -324,7 +326,7 @@ export function heldCause(wait: Wait): Cause | undefined {
       help: [describe(wait)],
     };
   const words =
-    "it works on, and goes with that PVC; then its data goes too, unless it has the policy Retain. Leave its finalizers";
+    "it works on, and is deleted with that PVC; then its data is deleted too, unless it has the policy Retain. Leave its finalizers";
   return { code: "VolumeHeld", because: `PVC ${claimPath} still has it`, help: [advise(words)] };
 }
 
@@ -340,7 +342,7 @@ export function unmountCause(seen: Observed, wait: Wait): Cause {
       help: [describe(wait)],
     };
   const reboot = advise(
-    "if an unmount hangs, drain and reboot the node. Do not delete the Pod by force: its volume would stay mounted",
+    "if an unmount hangs, drain and reboot the node. Do not delete the Pod by force: its volume would remain mounted",
   );
   const runs = wait.pod?.status?.phase === "Running";
   return {
@@ -381,7 +383,7 @@ export function releaseCause({ applications, now }: Observed, wait: Wait): Cause
         : `Pod ${sayObjects(stuck.map(pathOf))} is stuck in Terminating: ${why}`,
     help: [
       advise(
-        `the PVC goes with its last Pod, and then its data too, unless its volume has the policy Retain.${ended} To see the policy and the Pod`,
+        `the PVC is deleted with its last Pod, and then its data too, unless its volume has the policy Retain.${ended} To see the policy and the Pod`,
         command`kubectl get pv ${wait.volume?.metadata.name}`,
         command`kubectl -n ${namespace} get pod ${first}`,
       ),

@@ -165,7 +165,7 @@ const ofClaims: readonly Row[] = [
       because: "the topology of its StorageClass fits no node of the driver",
       help: [
         advise(
-          "the nodes need the labels that the class names, and the driver needs them in its domainLabels",
+          "the nodes need the labels that the class specifies, and the driver needs them in its domainLabels",
           showSource(wait),
         ),
       ],
@@ -206,7 +206,7 @@ const ofClaims: readonly Row[] = [
       because: "it still has snapshots",
       help: [
         advise(
-          "it goes with the last of them; delete those that nobody needs",
+          "it is deleted with the last of them; delete those that nobody needs",
           command`kubectl get volumesnapshots -A`,
         ),
       ],
@@ -298,10 +298,10 @@ const ofNodes: readonly Row[] = [
     cause: () => ({
       code: "KubeletFolderDiffers",
       link: "Plugin",
-      because: (name) => `the kubelet of node ${name} uses another folder than the driver`,
+      because: (name) => `the kubelet of node ${name} uses another directory than the driver`,
       help: [
         advise(
-          "set nodePlugin.kubeletDirPath of the Driver, or ROOK_CSI_KUBELET_DIR_PATH before Rook 1.20, to the kubelet's real folder, which is no link",
+          "set nodePlugin.kubeletDirPath of the Driver, or ROOK_CSI_KUBELET_DIR_PATH before Rook 1.20, to the kubelet's real directory, which is no link",
         ),
       ],
     }),
@@ -326,7 +326,7 @@ const ofNodes: readonly Row[] = [
     stage: "mount",
     cause: () => ({
       code: "DeviceBusy",
-      because: (name) => `something on node ${name} holds the device of its image`,
+      because: (name) => `something on node ${name} uses the device of its image`,
       help: [
         advise(
           "look there with lsblk for an old mount, and keep multipath and LVM away from /dev/rbd*",
@@ -454,7 +454,7 @@ const ofAccess: readonly Row[] = [
       help: [
         ...(hasPassphrase(wait)
           ? []
-          : [advise("check encryptionKMSID of the class, and the key service that it names")]),
+          : [advise("check encryptionKMSID of the class, and the key service that it refers to")]),
         readLog(seen, wait.driver, nodeNameOf(wait)),
       ],
     }),
@@ -517,7 +517,7 @@ export function lastCause(seen: Observed, wait: Wait): Cause {
   ) {
     const help = [
       advise(
-        "the driver's provisioner needs a container csi-resizer that runs, and has its rights",
+        "the driver's provisioner needs a container csi-resizer that runs, and has its permissions",
       ),
       describe(wait),
     ];

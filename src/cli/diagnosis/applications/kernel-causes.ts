@@ -53,7 +53,7 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
       : `the volume has the options ${options.join(",")}`;
   const help = [
     advise(
-      `dmesg on the node names it. The node runs Linux ${kernelOf(nodeOf(seen, wait))}, and ${has}`,
+      `dmesg on the node shows it. The node runs Linux ${kernelOf(nodeOf(seen, wait))}, and ${has}`,
     ),
   ];
   return (
@@ -67,9 +67,10 @@ export function refusalCause(seen: Observed, wait: Wait): Cause {
 
 /** The kernel refuses a feature of an image, and no feature of its class explains that. */
 export function featureCause(seen: Observed, wait: Wait): Cause {
-  const because = (name: string) => `the kernel of node ${name} lacks a feature of the image`;
+  const because = (name: string) =>
+    `the kernel of node ${name} does not have a feature of the image`;
   const disable = advise(
-    "disable the feature that the error or dmesg names with rbd feature disable, or use the mounter rbd-nbd; mirroring may need journaling",
+    "disable the feature that the error or dmesg shows with rbd feature disable, or use the mounter rbd-nbd; mirroring may need journaling",
   );
   if (!kernelLacks(nodeOf(seen, wait), "object-map"))
     return { code: "FeaturesRefused", because, help: [disable], isGuess: true };

@@ -136,7 +136,7 @@ function linksOf(seen: Observed, path: string, pods: readonly Stored<Pod>[]): Li
 function volumeLink(seen: Observed, volume: Stored<PersistentVolume>): Link {
   const { name } = volume.metadata;
   const gone = seen.applications.gone.find(({ volumes }) => volumes.includes(volume));
-  if (gone?.isCertain) return broken("Volume", `${name}, which Ceph lacks`);
+  if (gone?.isCertain) return broken("Volume", `${name}, which Ceph does not have`);
   if (fitsNoNode(seen, volume)) return broken("Volume", sayAffinity(seen, volume));
   return gone === undefined ? ok("Volume", name) : open("Volume", `${name}, not checked`);
 }

@@ -15,7 +15,7 @@ const caps = { mon: "profile rbd", osd: "profile rbd pool=other" };
 const right = (userKey: string) => ({ userID: "app", userKey });
 
 test.each<readonly [string, (key: string) => Record<string, string>]>([
-  ["lacks userID or userKey", (adminKey) => ({ adminID: "app", adminKey })],
+  ["does not have userID or userKey", (adminKey) => ({ adminID: "app", adminKey })],
   ['the driver adds "client." by itself', (userKey) => ({ userID: "client.app", userKey })],
   ["looks like a key", (userID) => ({ userID, userKey: "app" })],
   ["is not that of client.app", () => right("other")],
@@ -57,7 +57,7 @@ test("a volume that names no Secret for its growth gets a command that adds one"
   const status = await look();
 
   expect(problemsOf(status)[0]?.summary).toContain(
-    "its PersistentVolume names no Secret for controller-expand",
+    "its PersistentVolume specifies no Secret for controller-expand",
   );
   expect(commandsOf(status)).toEqual([
     expect.stringMatching(/^kubectl patch pv pvc-block .*"name":"rook-csi-rbd-provisioner"/),

@@ -41,7 +41,7 @@ export function loginCause(seen: Observed, wait: Wait): Cause | undefined {
   const takesAdmin = typeOf(wait.driver) !== "rbd" && parametersOf(wait)["staticVolume"] !== "true";
   if (!("id" in login) || (login.hasAdminFields && !takesAdmin))
     return lacking(
-      `${secret} lacks userID or userKey`,
+      `${secret} does not have userID or userKey`,
       "add both: the name of a user of Ceph without client., and its key",
     );
   const id = JSON.stringify(login.id);
@@ -115,6 +115,6 @@ export function unnamedCause({ namespace }: Observed, wait: Wait): Cause {
     `${ofClass}. To add them to this volume`,
     command`kubectl patch pv ${volume?.metadata.name} --type=merge -p ${patch}`,
   );
-  const because = `its ${volume ? "PersistentVolume" : "StorageClass"} names no Secret for ${use}`;
+  const because = `its ${volume ? "PersistentVolume" : "StorageClass"} specifies no Secret for ${use}`;
   return { ...common, because, help: [stage === "resize" ? add : show] };
 }

@@ -198,7 +198,7 @@ describe("a Pod that cannot mount", () => {
 
     expect(problemsOf(status)).toMatchObject([
       {
-        summary: `Pods shop/a and shop/b cannot mount their volumes, because node node2 lacks the CSI driver ${rbd}`,
+        summary: `Pods shop/a and shop/b cannot mount their volumes, because node node2 does not have the CSI driver ${rbd}`,
         detail: "its Pods do not tolerate the taint gpu",
       },
     ]);

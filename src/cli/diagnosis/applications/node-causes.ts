@@ -219,7 +219,7 @@ export function fenceCause(seen: Observed, node: Stored<Node>): Cause | undefine
       ? command`ceph osd blocklist range rm ${entry}`
       : command`ceph osd blocklist rm ${entry}`,
   );
-  const words = `first make certain that node ${name}, and any other machine with such an address, has booted anew since it was fenced: an old mount would write stale data into volumes that have moved. Then lift the fence`;
+  const words = `first make certain that node ${name}, and any other machine with such an address, has booted again since it was fenced: an old mount would write stale data into volumes that have moved. Then lift the fence`;
   const because = (name: string) =>
     `Ceph's blocklist has ${sayObjects(fences.map(({ entry }) => entry))}, and so refuses all clients on node ${name}`;
   return { code: "NodeFenced", link: "Client", because, help: [advise(words, ...lifts)] };
@@ -260,7 +260,7 @@ function mountAgain({ applications, nodes }: Observed, wait: Wait, isEvicted: bo
   const users = applications.users
     .get(wait.claimPath)
     ?.filter((pod) => pod.spec?.nodeName === name && !hasEnded(pod));
-  const words = `the node mounts the volume anew only after all its Pods there have ended. What they have not yet written to Ceph is lost`;
+  const words = `the node mounts the volume again only after all its Pods there have ended. What they have not yet written to Ceph is lost`;
   if (users === undefined || !isEvicted) return [advise(words), describe(wait)];
   const { driver, volumeHandle } = wait.volume?.spec?.csi ?? {};
   const attachment = createHash("sha256").update(`${volumeHandle}${driver}${name}`).digest("hex");
@@ -274,7 +274,7 @@ function mountAgain({ applications, nodes }: Observed, wait: Wait, isEvicted: bo
       ? []
       : [
           advise(
-            `a cordon does not hold back ${sayObjects(daemons)}: first take the node out of its DaemonSet`,
+            `a cordon does not block ${sayObjects(daemons)}: first take the node out of its DaemonSet`,
           ),
         ]),
     advise(
@@ -366,7 +366,7 @@ export function oldLockCause(seen: Observed, wait: Wait): Cause {
         command`rbd lock ls ${imagePathOf(seen, wait)}`,
       ),
       advise(
-        'to break it, the user must blocklist that client, which the mon cap "profile rbd" allows. Remove a lock by hand only if it is certain that its client is off',
+        'to break it, the user must blocklist that client, which the mon cap "profile rbd" allows. Remove a lock manually only if it is certain that its client is off',
       ),
       advise(
         "without a lock, check that the user's caps let it write to the pool. To see the Secret's name",

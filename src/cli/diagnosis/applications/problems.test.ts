@@ -71,7 +71,7 @@ describe("a claim that stays Pending", () => {
     [
       { pool: "images", ...secret },
       rbd,
-      "names the Secret storage/rook-csi-rbd-provisioner, which does not exist",
+      "refers to the Secret storage/rook-csi-rbd-provisioner, which does not exist",
       "kubectl get storageclass typo -o yaml",
     ],
   ])(

@@ -50,7 +50,7 @@ function deletionProblems({ csi }: Observed, snapshots: readonly Snapshot[]): Pr
       since: timeOf(deletionTimestamp),
       help: [
         advise(
-          "a snapshot stays while a PVC is being created from it, or until the snapshot controller and the driver have removed it; see its events",
+          "a snapshot is kept while a PVC is being created from it, or until the snapshot controller and the driver have removed it; see its events",
           command`kubectl -n ${namespace} describe volumesnapshot ${name}`,
         ),
       ],

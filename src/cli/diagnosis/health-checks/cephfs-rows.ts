@@ -195,7 +195,7 @@ export const cephfsRows: readonly Row[] = [
     severity: "warning",
     meaning: "the journal of an MDS grows, so its next start takes longer, and needs more memory",
     remedy: ({ daemon }) => [
-      offer("look for a request that holds it up", command`ceph tell ${daemon} ops`),
+      offer("look for a request that blocks it", command`ceph tell ${daemon} ops`),
       advise(
         `if there is none, put the metadata pool on faster disks; before you restart the MDS, ${raiseMemory}`,
       ),

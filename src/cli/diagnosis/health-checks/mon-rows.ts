@@ -150,7 +150,7 @@ export const monRows: readonly Row[] = [
     codes: ["MGR_DOWN"],
     severity: "fault",
     meaning:
-      "without a mgr, mounted volumes work, but Ceph's figures are stale, and volumes of CephFS cannot be created or mounted",
+      "without a mgr, mounted volumes work, but Ceph's figures are stale, and CephFS volumes cannot be created or mounted",
     remedy: (named) => [seeWhyDown(named, "CephCluster")],
     follows: ["mgr"],
   },
@@ -164,7 +164,7 @@ export const monRows: readonly Row[] = [
         command`ceph mgr fail`,
       ),
       advise(
-        `if it fails again, correct what its error names, or ${isModuleAlwaysOn ? "look for it in the notes of newer Ceph releases: this module is always on" : disableModule}`,
+        `if it fails again, correct what its error reports, or ${isModuleAlwaysOn ? "look for it in the notes of newer Ceph versions: this module is always on" : disableModule}`,
       ),
     ],
     explains: ["module"],
@@ -215,7 +215,7 @@ export const monRows: readonly Row[] = [
   {
     codes: ["OSD_UPGRADE_FINISHED"],
     severity: "warning",
-    meaning: "all OSDs run a new release, but do not use its features yet",
+    meaning: "all OSDs run a new version, but do not use its features yet",
     remedy: () => [
       advise(
         "the operator sets `require_osd_release` at the end of the update; check that it runs, and that no OSD is left",
@@ -325,7 +325,7 @@ export const monRows: readonly Row[] = [
   {
     codes: ["TELEMETRY_CHANGED"],
     severity: "warning",
-    meaning: "a new release would report more to the Ceph project than you have agreed to",
+    meaning: "a new version would report more to the Ceph project than you have agreed to",
     remedy: () => [
       advise(
         "agree again, as Ceph's page on telemetry describes, or stop the reports",
@@ -353,7 +353,7 @@ export const monRows: readonly Row[] = [
     codes: ["MGR_INSIGHTS_WARNING"],
     severity: "warning",
     meaning: "the module `insights` could not collect its whole report; data is safe",
-    remedy: () => [advise(`correct what its error names, or ${disableModule}`)],
+    remedy: () => [advise(`correct what its error reports, or ${disableModule}`)],
   },
   {
     codes: ["NVMEOF_GATEWAY_DOWN"],

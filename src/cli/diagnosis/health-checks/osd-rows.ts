@@ -72,7 +72,7 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OSD_NO_DOWN_OUT_INTERVAL"],
     severity: "warning",
-    meaning: "Ceph never restores the replicas of an OSD that stays down",
+    meaning: "Ceph never restores the replicas of an OSD that remains down",
     remedy: (named) => [
       setOption(named, "unless you want that", ["mon", "mon_osd_down_out_interval", "600"]),
     ],
@@ -336,13 +336,13 @@ export const osdRows: readonly Row[] = [
     ],
     severity: "warning",
     meaning:
-      "an OSD has the format of an old release; new ones cannot start with FileStore, and otherwise only the figures of usage suffer",
+      "an OSD has the format of an old version; new ones cannot start with FileStore, and otherwise only the figures of usage suffer",
     remedy: (named) => [replaceOsd(named, "to renew the format")],
   },
   {
     codes: ["OSD_ORPHAN"],
     severity: "warning",
-    meaning: "the CRUSH map names an OSD that no longer exists",
+    meaning: "the CRUSH map lists an OSD that no longer exists",
     remedy: () => [
       advise(
         "remove its entry with `ceph osd crush rm`, which moves some data; it is marked DNE",
@@ -353,7 +353,7 @@ export const osdRows: readonly Row[] = [
   {
     codes: ["OLD_CRUSH_TUNABLES", "OLD_CRUSH_STRAW_CALC_VERSION", "OSD_NO_SORTBITWISE"],
     severity: "warning",
-    meaning: "the cluster has kept a setting of a very old release",
+    meaning: "the cluster has kept a setting of a very old version",
     remedy: () => [
       advise(
         "change it as Ceph's page of health checks describes, at a quiet time: much data may move",

@@ -113,7 +113,7 @@ export function formatStorage(around: Surroundings, daemon: Mentioned): string |
     );
     return data?.persistentVolumeClaim
       ? `PVC ${data.persistentVolumeClaim.claimName}`
-      : data?.hostPath && `folder ${data.hostPath.path}`;
+      : data?.hostPath && `directory ${data.hostPath.path}`;
   }
   const osd =
     daemon.type === "osd" && deployment !== undefined ? osdOfDeployment(deployment) : undefined;

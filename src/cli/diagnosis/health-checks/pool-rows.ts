@@ -204,7 +204,7 @@ export const poolRows: readonly Row[] = [
     codes: ["LARGE_OMAP_OBJECTS"],
     severity: "warning",
     meaning:
-      "an index or a log is so large that its recovery holds up clients; the log of an OSD names it as a large omap object",
+      "an index or a log is so large that its recovery blocks clients; the log of an OSD reports it as a large omap object",
     remedy: () => [
       advise(
         "give that bucket's index more shards, trim the usage log of RGW, or split that directory; the next deep scrub ends the warning",

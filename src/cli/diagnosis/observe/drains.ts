@@ -46,7 +46,7 @@ export async function observeDrains(
     (await read(
       look,
       kube.list(PodDisruptionBudget, { namespace }),
-      "whether a drain can go on",
+      "whether a drain can continue",
     )) ?? [];
   if (budgets.every(({ status }) => status?.disruptionsAllowed !== 0)) return [];
   const pods =
@@ -74,6 +74,6 @@ export async function observeDrains(
 /** The budgets that only the operator would open again. */
 export async function observeClosedBudgets(look: Look): Promise<ClosedBudget[]> {
   const listing = look.kube.list(PodDisruptionBudget, { namespace: look.namespace });
-  const budgets = (await read(look, listing, "whether a drain can go on")) ?? [];
+  const budgets = (await read(look, listing, "whether a drain can continue")) ?? [];
   return closedBudgets(budgets);
 }

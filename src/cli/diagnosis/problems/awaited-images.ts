@@ -25,7 +25,9 @@ export function awaitedImageProblems(seen: Observed, states: readonly ObjectStat
       summary: progress?.message ?? "",
       since,
       help: [
-        isOverdue ? advise("see why the operator does not go on", operatorLog(seen)) : helpToWait,
+        isOverdue
+          ? advise("see why the operator does not continue", operatorLog(seen))
+          : helpToWait,
       ],
       follows: ["operator"],
     },

@@ -52,7 +52,7 @@ export function gapProblems({ gaps, clusters }: Observed): Problem[] {
     rights.length === 0
       ? advise("try again", command`jackdaw status`)
       : advise(
-          "ask an administrator for these rights; to list yours",
+          "ask an administrator for these permissions; to list yours",
           command`kubectl auth can-i --list`,
         );
   const isBlind = "failure" in clusters || failure !== undefined;

@@ -256,7 +256,7 @@ function noQuorum(seen: Observed, { running, doubtful, stopped }: Voters): Probl
   };
   if (!hasRun(seen)) return { ...common, ...first, severity: isNew(seen) ? "progress" : "fault" };
   const recover = advise(
-    "if half of the mons or more are lost for good, see how to restore the quorum",
+    "if half of the mons or more are permanently lost, see how to restore the quorum",
     command`jackdaw recover --dry-run`,
   );
   return {

@@ -85,7 +85,7 @@ function loadProblem(
     severity: "warning",
     code: "CertificateNotLoaded",
     subject: aboutObject(object),
-    summary: `RGWs of ${title} probably still serve a former certificate, which may have expired`,
+    summary: `RGWs of ${title} probably still serve a previous certificate, which may have expired`,
     detail: `they started before the certificate in Secret ${secret} was issued, at ${sayTime(from, Infinity)}`,
     help: [advise("restart the RGWs", ...restartsOf(seen, name))],
   };

@@ -88,7 +88,7 @@ test("an OSD whose volume is tied to a deleted node needs that node, and no plac
   const status = await look();
 
   expect(problemsOf(status)).toMatchObject([{ detail: expect.stringContaining("[node9]") }]);
-  expect(remediesOf(status)).toContain("if it is gone for good, remove the OSD");
+  expect(remediesOf(status)).toContain("if it is permanently gone, remove the OSD");
   expect(remediesOf(status)).not.toContain("placement");
 });
 

@@ -190,7 +190,7 @@ export function recoveryProblems(seen: Observed): Problem[] {
   const { recovery } = seen;
   if (recovery === undefined) return [];
   const { what, help } = recoveryWords(recovery);
-  const ofRook = `A recovery began at ${recovery.metadata.creationTimestamp}, and Rook's operator must stay stopped until it ends`;
+  const ofRook = `A recovery began at ${recovery.metadata.creationTimestamp}, and Rook's operator must remain stopped until it ends`;
   const explains: Topic[] = ["recovery", "operator", ...allDaemonTopics()];
   return [
     {
@@ -292,7 +292,7 @@ function updateOf({ deployments }: Observed, { deployment, trouble }: Away): Adv
   if (trouble === undefined || !isUnknownExit(trouble) || older === undefined || runsElsewhere)
     return [];
   const fact = `it fails with Ceph ${sayLabel(label)}, while other daemons still run ${sayLabel(older)}, so the update is the likely cause`;
-  return [advise(`${fact}: set cephVersion.image to a newer patch release of that major version`)];
+  return [advise(`${fact}: set cephVersion.image to a newer patch version of that major version`)];
 }
 
 /** What becomes of a daemon whose node does not return. */
@@ -348,7 +348,7 @@ function withVolume(seen: Observed, daemon: Away, trouble: Trouble): Trouble {
 
 const helpWithoutNode = ({ type }: Away): Advice[] => [
   advise("bring that node back, under that name and with its data"),
-  advise(`if it is gone for good, ${ifNodeIsGone[type.type] ?? "delete its Deployment"}`),
+  advise(`if it is permanently gone, ${ifNodeIsGone[type.type] ?? "delete its Deployment"}`),
 ];
 
 /**

@@ -129,7 +129,7 @@ function withSlowRequests(problem: Problem, { message, osd }: SlowRequests): Pro
       advise("see what the slow requests wait for", command`ceph tell ${nameOf(osd)} ops`),
       ...help,
       advise(
-        "if requests still wait once the disks are fast, try the network",
+        "if requests still wait once the disks are fast, test the network",
         command`jackdaw probe --no-volumes`,
       ),
     ],
@@ -170,7 +170,7 @@ function slowDiskProblem(seen: Observed, around: Surroundings, suspect: Suspect)
       advise("check whether other programs load the node or the disk"),
       helpWithCpuLimit(around, suspect),
       helpWithHardware,
-      ...helpToReplace(seen, "if the disk stays slow", osdsOf(suspect).map(nameOf)),
+      ...helpToReplace(seen, "if the disk remains slow", osdsOf(suspect).map(nameOf)),
     ]),
   };
 }

@@ -40,12 +40,12 @@ function helpWith(
   // Deleting the Pods would bypass the operator, which checks more than `ceph osd ok-to-stop` does.
   if (of === "osd" && missesOwnOsds)
     return advise(
-      "to go on with the drain instead, keep the operator running: it allows the eviction of the node's other OSDs as soon as Ceph can spare them",
+      "to continue with the drain instead, keep the operator running: it allows the eviction of the node's other OSDs as soon as Ceph can spare them",
     );
   const hasAllMons = status !== undefined && status.quorum.length === status.monmap.num_mons;
   if (of === "mon" && hasAllMons && drain.stuckOn !== undefined)
     return advise(
-      `to go on with the drain, end the Pod of the former mon: ${sayToEndPods(drain.stuckOn)}`,
+      `to continue with the drain, end the Pod of the old mon: ${sayToEndPods(drain.stuckOn)}`,
     );
   if (
     of === "mon" &&
@@ -54,9 +54,9 @@ function helpWith(
     !missing.some((pod) => status.quorum_names.includes(idOf(pod)))
   )
     return advise(
-      "to go on with the drain instead: that mon is not in the monmap, so let it run, or delete its Deployment if the operator does not",
+      "to continue with the drain instead: that mon is not in the monmap, so let it run, or delete its Deployment if the operator does not",
     );
-  return advise(`to go on with the drain: ${remedyForBudget(drain, status)}`);
+  return advise(`to continue with the drain: ${remedyForBudget(drain, status)}`);
 }
 
 /** Only the operator opens a budget that it has closed, as it does before each restart. */
@@ -73,7 +73,7 @@ function closedBudgetProblem({ name, of, since }: ClosedBudget, namespace: strin
     since,
     help: [
       advise(
-        `start the operator; to drain without it, check that ${isSafe}, and then open the budget`,
+        `start the operator; to drain without it, check that ${isSafe}, and then open the PodDisruptionBudget`,
         command`kubectl -n ${namespace} patch poddisruptionbudget ${name} --type=merge -p ${patch}`,
       ),
     ],

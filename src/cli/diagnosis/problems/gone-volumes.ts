@@ -15,7 +15,7 @@ export function goneVolumeProblems({ applications }: Observed): Problem[] {
       return {
         severity: "fault",
         code: "VolumeGone",
-        summary: `Ceph lacks the ${plural(claims.length, "volume of PVC", "volumes of PVCs")} ${sayObjects(claims)}`,
+        summary: `Ceph does not have the ${plural(claims.length, "volume of PVC", "volumes of PVCs")} ${sayObjects(claims)}`,
         detail: `no ${type} has the id in the volumeHandle, so ${type} ${parent} was deleted in Ceph, or was that of an earlier cluster`,
         help: [
           advise("compare the volumes with what Ceph has", compare()),

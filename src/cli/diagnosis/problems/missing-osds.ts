@@ -60,7 +60,7 @@ function sayUnknownNodes(
   );
   const unknown = (entries ?? []).flatMap(({ name }) => (!name || known.has(name) ? [] : name));
   if (useAllNodes || nodes.length === 0 || unknown.length === 0) return undefined;
-  return `spec.storage.nodes names ${sayObjects(unknown)}, but the Nodes are ${sayObjects(nodes.map(hostnameOf))}`;
+  return `spec.storage.nodes lists ${sayObjects(unknown)}, but the Nodes are ${sayObjects(nodes.map(hostnameOf))}`;
 }
 
 function sayNoNodes(cluster: CephCluster | undefined): string | undefined {
@@ -86,7 +86,7 @@ export function missingOsdProblems({
   const has =
     count === 0
       ? "no OSD"
-      : `only ${counted(count, "OSD")}${wanted > count ? `, but the spec names ${wanted}` : ""}`;
+      : `only ${counted(count, "OSD")}${wanted > count ? `, but the spec lists ${wanted}` : ""}`;
   const logs = command`kubectl logs -l app=${apps.prepare} --tail=50`;
   const wipe = haveOsds
     ? "the logs also list the disks of working OSDs as skipped, so leave those alone"
@@ -94,7 +94,7 @@ export function missingOsdProblems({
   const ofPods = `an OSD needs a device that exists and that the spec selects, without a file system, partitions or an earlier OSD; ${wipe}. Then restart the operator. For all reasons`;
   const counts = short.map(
     ({ node, devices, osds }) =>
-      `${node}: the spec names ${sayObjects(devices)}, but it has OSDs for only ${osds}`,
+      `${node}: the spec lists ${sayObjects(devices)}, but it has OSDs for only ${osds}`,
   );
   const unknownNodes = sayUnknownNodes(cluster, nodes);
   const failures = pods.flatMap((pod) => failureOf(pod, now));
@@ -103,7 +103,7 @@ export function missingOsdProblems({
   const first =
     haveCompleted && failures.length === 0
       ? "the prepare Pods have completed without reporting it: see in their logs what ceph-volume has listed"
-      : "mend what has stopped the prepare Pod";
+      : "fix what has stopped the prepare Pod";
   const ofUnborn = `${first}, and restart the operator. Purge such an OSD only if its disk is gone or wiped`;
   const told =
     unborn.length > 0 || unknownNodes !== undefined || failures.length > 0
@@ -193,7 +193,7 @@ export function osdWithoutDeploymentProblems(seen: Around): Problem[] {
       summary: `Ceph has ${sayObjects(osds.map(({ osd }) => `osd.${osd}`))}, for which Kubernetes has no Deployment`,
       help: [
         advise(
-          "select the disks in spec.storage again, and wipe none; purge an OSD only if its disk is gone for good. To see their nodes",
+          "select the disks in spec.storage again, and wipe none; purge an OSD only if its disk is permanently gone. To see their nodes",
           command`ceph osd tree down`,
         ),
       ],

@@ -107,7 +107,7 @@ export function identityProblems(seen: Observed): Problem[] {
   if (!isRook(seen) || !(lacksKeys || (seen.lacksEndpoints && seen.ceph.type === "answered")))
     return [];
   const lack = lacksKeys
-    ? "Secret rook-ceph-mon lacks the cluster's keys"
+    ? "Secret rook-ceph-mon does not have the cluster's keys"
     : "ConfigMap rook-ceph-mon-endpoints lists none";
   const summary = `Mons run, but ${lack}, so Rook may begin a new cluster`;
   const help = [
@@ -209,7 +209,7 @@ export function addressProblems({ ceph, deployments, nodes }: Observed): Problem
   if (ceph.type !== "silent" || moved.length === 0 || hasMajority) return [];
   const help = [
     advise(
-      `add the former addresses next to the new ones, with "ip address add": ${moved.join(", ")}`,
+      `add the previous addresses next to the new ones, with "ip address add": ${moved.join(", ")}`,
     ),
     advise(
       "then restart Ceph's Pods",
@@ -219,7 +219,7 @@ export function addressProblems({ ceph, deployments, nodes }: Observed): Problem
       "remove them again as docs/troubleshoot/daemons.md#all-nodes-have-new-addresses describes",
     ),
   ];
-  const summary = "The nodes of most mons have new addresses, but the monmap has the former ones";
+  const summary = "The nodes of most mons have new addresses, but the monmap has the previous ones";
   return [
     {
       severity: "fault",

@@ -170,7 +170,7 @@ function ofStates(seen: Observed): Verdict | undefined {
   if (ceph.type === "answered") {
     return {
       code: "MonHangs",
-      summary: `${first.name} hangs: it has not noticed that the quorum goes on without it`,
+      summary: `${first.name} hangs: it has not noticed that the quorum continues without it`,
       help: [helpIfHanging],
     };
   }

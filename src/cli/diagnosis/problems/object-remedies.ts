@@ -307,7 +307,7 @@ export function helpWithDeletion({ namespace }: Observed): Advice[] {
       command`jackdaw recover --namespace ${namespace}`,
     ),
     advise(
-      "only if nobody needs its data, which is then lost for good, delete what holds up the deletion",
+      "only if nobody needs its data, which is then permanently lost, delete what blocks the deletion",
     ),
   ];
 }
@@ -339,15 +339,15 @@ function ownRemedy(seen: Observed, { object, reason, message }: ObjectState): Ad
     case "MissingRights":
       return [
         advise(
-          `to give the operator its rights in namespace ${seen.namespace}`,
+          `to give the operator its permissions in namespace ${seen.namespace}`,
           rightsCommand(seen.namespace, seen.operatorNamespace),
         ),
-        advise("to see which others it lacks", command`jackdaw check`),
+        advise("to see which others are missing", command`jackdaw check`),
       ];
     case "DowngradeRefused": {
       const underFlux = adviseAfterRollback(object);
       if (underFlux.length === 0) return undefined;
-      return [...underFlux, advise("otherwise, commit the image that the message names")];
+      return [...underFlux, advise("otherwise, commit the image that the message specifies")];
     }
     case "DevicesRefused":
     case "NoUsableDevices":

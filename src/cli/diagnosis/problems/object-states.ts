@@ -90,7 +90,7 @@ function mistakeInClass(
       each.object.kind === "CephObjectStore" && pathOf(each.object) === `${namespace}/${name}`,
   );
   if (!hasStore && endpoint === undefined && !unread.includes("CephObjectStore"))
-    return `its StorageClass names the CephObjectStore ${namespace}/${name}, which does not exist`;
+    return `its StorageClass refers to the CephObjectStore ${namespace}/${name}, which does not exist`;
   const usual = `${namespace}.ceph.rook.io/bucket`;
   if (
     found.provisioner === usual ||

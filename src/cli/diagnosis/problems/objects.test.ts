@@ -264,7 +264,7 @@ describe("with Jackdaw's operator, jackdaw status", () => {
           "meta.helm.sh/release-namespace": "lab",
         },
       },
-      "Helm's release lab/ceph",
+      "the Helm release lab/ceph",
     ],
   ])("offers no edit that would be undone, for an object with %j", async (metadata, source) => {
     const { world, kube, look } = await statusScene();
@@ -291,7 +291,7 @@ describe("with Jackdaw's operator, jackdaw status", () => {
     const status = await after(1);
 
     expect(codesOf(status)).toEqual(["fault DowngradeRefused"]);
-    expect(remediesOf(status)).toMatch(/rolled the release back.*upgrade\.disableWait: true/s);
+    expect(remediesOf(status)).toMatch(/rolled the Helm release back.*upgrade\.disableWait: true/s);
     expect(commandsOf(status)).toEqual([
       "kubectl -n flux describe helmrelease storage",
       "kubectl -n flux annotate --overwrite helmrelease storage reconcile.fluxcd.io/requestedAt=generation-2 reconcile.fluxcd.io/forceAt=generation-2",

@@ -109,7 +109,7 @@ export function misplacedProblems(
   const isOld = now - (parseStamp(around.osdMap?.modified ?? "") ?? now) >= settlingMs;
   const places = explainPlaces(around, pools);
   if (pools.length === 0 || (places.detail === undefined && !isOld)) return [];
-  const summary = `${formatPgs(resting, status)} stay misplaced, in pool ${sayObjects(pools.map(visible))}: CRUSH finds too few OSDs for them, and could not replace a lost replica`;
+  const summary = `${formatPgs(resting, status)} remain misplaced, in pool ${sayObjects(pools.map(visible))}: CRUSH finds too few OSDs for them, and could not replace a lost replica`;
   return [
     {
       severity: "warning",
@@ -129,7 +129,7 @@ export function helpWithFilling(pgs: readonly StuckPg[], named: Named): Advice |
   const states = pgs.map(({ state }) => state);
   if (!states.every((state) => hasCopyingToDo(state) && !hasWord(state, "stale"))) return undefined;
   if (states.some(isTooFull)) return addSpace;
-  return unsetFlags(named, "let it go on", ["norecover", "nobackfill"]) ?? helpToWait;
+  return unsetFlags(named, "let it continue", ["norecover", "nobackfill"]) ?? helpToWait;
 }
 
 /** Whether PGs peer, although no OSD is down. */
@@ -215,7 +215,7 @@ export function laggyProblems(status: CephStatus, around: Surroundings, now: num
     ),
     // a PG that has moved to a new OSD can lack its lease until the next OSD map
     advise(
-      "if they stay laggy on a new OSD for over a minute, let one peer again",
+      "if they remain laggy on a new OSD for over a minute, let one peer again",
       command`ceph pg repeer PG`,
     ),
   ];
@@ -250,7 +250,7 @@ export function copiesProblems(
     why: string,
     rest: Pick<Problem, "help"> & Partial<Problem>,
   ): Problem[] => {
-    const summary = `${formatPgs(some, status)} lack replicas, which Ceph cannot restore: ${why}`;
+    const summary = `${formatPgs(some, status)} are missing replicas, which Ceph cannot restore: ${why}`;
     return [
       {
         severity: "fault",
@@ -268,7 +268,9 @@ export function copiesProblems(
 
   const flags = named.flags(["norecover", ...(backfills > 0 ? ["nobackfill"] : [])]);
   if (flags.length > 0 && lacking(isCopying) > 0) {
-    const help = helpOf([unsetFlags(named, "when the maintenance is over, let it go on", flags)]);
+    const help = helpOf([
+      unsetFlags(named, "when the maintenance is over, let it continue", flags),
+    ]);
     return stuck(lacking(isCopying), `a user has set ${flags.join(" and ")}`, {
       help,
       explains: ["copies", "flags"],
@@ -293,7 +295,7 @@ export function copiesProblems(
       follows: ["placement"],
     });
 
-  const summary = `${formatPgs(missing, status)} lack replicas${restoresAll(status) ? ", which Ceph is restoring" : ""}`;
+  const summary = `${formatPgs(missing, status)} are missing replicas${restoresAll(status) ? ", which Ceph is restoring" : ""}`;
   const help = [{ ...helpToWait, text: "stop no node until it has ended; to follow it" }];
   return [
     {

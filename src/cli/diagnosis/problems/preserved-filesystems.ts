@@ -26,7 +26,7 @@ export function helpPreserved({ mdsmap }: Filesystem): Advice[] {
     command`ceph fs set ${name} refuse_standby_for_another_fs true`,
   );
   const release = advise(
-    `if ${name} has no clients, take its MDSs away; its files stay`,
+    `if ${name} has no clients, take its MDSs away; its files are kept`,
     command`ceph fs fail ${name}`,
     command`ceph fs set ${name} joinable true`,
   );

@@ -32,7 +32,7 @@ test("a bucket that no operator purges is a warning, until it is retained", asyn
       code: "BucketNotPurged",
       severity: "warning",
       summary:
-        "Bucket photos of the deleted claim shop/one is not purged, although its hour has ended",
+        "Bucket photos of the deleted bucket claim shop/one is not purged, although its hour has ended",
       remedy: [{ commands: [command] }],
     },
   ]);

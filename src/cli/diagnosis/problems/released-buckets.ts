@@ -20,7 +20,7 @@ const isInDanger = ({ record: { spec, status } }: ReleasedBucket): boolean =>
   spec.reclaimPolicy === "Delete" || status?.reason === "PurgingBucket";
 
 function problemOf({ record, bucket, claim, dueAt }: ReleasedBucket, now: number): Problem {
-  const what = `Bucket ${bucket} of the deleted claim ${claim.namespace}/${claim.name}`;
+  const what = `Bucket ${bucket} of the deleted bucket claim ${claim.namespace}/${claim.name}`;
   const { reason, message: detail } = record.status ?? {};
   const { name } = record.metadata;
   if (reason === "PurgingBucket")
@@ -50,7 +50,9 @@ function problemOf({ record, bucket, claim, dueAt }: ReleasedBucket, now: number
     code: "BucketAwaitsPurge",
     summary: `${what} is due to be purged in ${minutes} min`,
     help: [
-      advise("to use it again, create a claim in that namespace with its name in spec.bucketName"),
+      advise(
+        "to use it again, create a bucket claim in that namespace with its name in spec.bucketName",
+      ),
       advise(
         "to delete it now with all its objects",
         command`kubectl annotate objectbucket ${name} ${forceDeletion}=true`,

@@ -66,7 +66,7 @@ const wordsOfCrash = /Caught signal|FAILED ceph_assert|ceph_abort_msg|what\(\): 
 function guessCause({ exit, detail = "" }: Trouble): string | undefined {
   // 128 plus the signal: 134 is SIGABRT, 139 SIGSEGV, and 137 SIGKILL
   if (wordsOfCrash.test(detail) || exit?.code === 134 || exit?.code === 139)
-    return "Ceph itself has crashed, from a bug in this release or from damaged data: search tracker.ceph.com for the error, and try the newest patch release; if only one OSD crashes, replace that OSD (docs/disks/replace.md)";
+    return "Ceph itself has crashed, from a bug in this version or from damaged data: search tracker.ceph.com for the error, and try the newest patch version; if only one OSD crashes, replace that OSD (docs/disks/replace.md)";
   return exit?.code === 137
     ? "something has killed it, such as its node for lack of memory: check the node's kernel log"
     : undefined;

@@ -25,7 +25,7 @@ export function unwatchedClaimRemedy(
   return {
     severity: "fault",
     detail:
-      "the operator sees this claim only if it may list ObjectBucketClaims in all namespaces, also with currentNamespaceOnly",
+      "the operator sees this bucket claim only if it may list ObjectBucketClaims in all namespaces, also with currentNamespaceOnly",
     help: [
       advise(
         "if this prints no, bind the ClusterRole rook-ceph-global to that account, and restart the operator",

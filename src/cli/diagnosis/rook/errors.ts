@@ -38,7 +38,7 @@ export const rooksErrors: readonly (readonly [error: RegExp, help: string])[] = 
   ],
   [
     /failed to discover network CIDRs|network canary/,
-    "Rook cannot learn the ranges of the Multus networks: check that network.selectors names networks that assign addresses, or set network.addressRanges",
+    "Rook cannot learn the ranges of the Multus networks: check that network.selectors refers to networks that assign addresses, or set network.addressRanges",
   ],
   [
     /object is being deleted: jobs/,
@@ -78,11 +78,11 @@ export const rooksErrors: readonly (readonly [error: RegExp, help: string])[] = 
   ],
   [
     /is forbidden: User \W{1,2}system:serviceaccount:/,
-    "Rook lacks this right: apply common.yaml or the chart of this very release, for this namespace",
+    "Rook does not have this permission: apply common.yaml or the chart of this very version, for this namespace",
   ],
   [
     /no matches for kind/,
-    "Kubernetes lacks this kind: apply the CRDs of this very release, or those of Prometheus for monitoring.enabled",
+    "Kubernetes does not have this CRD: apply the CRDs of this very version, or those of Prometheus for monitoring.enabled",
   ],
   [
     /violates PodSecurity/,
@@ -112,7 +112,7 @@ export const rooksErrors: readonly (readonly [error: RegExp, help: string])[] = 
     /failed to (commit|update).* period/,
     "radosgw-admin refuses the realm: .rgw.root may have the remains of an earlier store of this name, or Rook's image has an older Ceph than the cluster and needs an update",
   ],
-  [/sharedPool does not exist/, "create the pools that sharedPools names, or correct their names"],
+  [/sharedPool does not exist/, "create the pools that sharedPools lists, or correct their names"],
   [
     /InvalidAccessKeyId|SignatureDoesNotMatch/,
     "the RGW refuses the keys of Rook's user rgw-admin-ops-user: the endpoint may be that of another store or zone",

@@ -226,7 +226,7 @@ describe("under Rook, jackdaw status", () => {
 
     expect(problemsOf(status)[0]?.evidence).toEqual(
       nodes.map(
-        ({ name }) => `${name}: the spec names sdb, sdc and sdd, but it has OSDs for only 2`,
+        ({ name }) => `${name}: the spec lists sdb, sdc and sdd, but it has OSDs for only 2`,
       ),
     );
     expect(remediesOf(status)).not.toContain("wipe");
@@ -344,7 +344,7 @@ describe("under Rook, jackdaw status", () => {
     const found = await see();
 
     expect(problemsOf(found)[0]?.detail).toBe(
-      "spec.storage.nodes names 192.0.2.4, but the Nodes are node1, node2 and node3",
+      "spec.storage.nodes lists 192.0.2.4, but the Nodes are node1, node2 and node3",
     );
     expect(remediesOf(found)).toMatch(/^correct these names/);
   });
@@ -518,7 +518,7 @@ describe("under Rook, jackdaw status", () => {
     );
 
     expect(remediesOf(await see())).toMatch(
-      /jackdaw recover --namespace rook-ceph\n.*lost for good/,
+      /jackdaw recover --namespace rook-ceph\n.*permanently lost/,
     );
   });
 

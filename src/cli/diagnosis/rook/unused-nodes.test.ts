@@ -53,7 +53,7 @@ test.each([
   [
     naming("sdb"),
     [unselected],
-    "the spec names sdb, which Rook does not find; empty, but not selected: vdb",
+    "the spec lists sdb, which Rook does not find; empty, but not selected: vdb",
   ],
   [
     naming("/dev/disk/by-id/x"),

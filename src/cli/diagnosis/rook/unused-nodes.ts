@@ -128,7 +128,7 @@ function causeInLog({ names, filter }: Selection, lines: readonly string[]): Nod
   const instead = empty.length === 0 ? "" : `; empty, but not selected: ${sayObjects(empty)}`;
   if (names.length > 0)
     return {
-      words: `the spec names ${sayObjects(names)}, which Rook does not find${instead}`,
+      words: `the spec lists ${sayObjects(names)}, which Rook does not find${instead}`,
       help: [correctNames],
     };
   if (filter)

@@ -37,7 +37,7 @@ async function configureMonitoring({ metadata: { name } }: Cache, { apply }: Pas
   return done;
 }
 
-/** Runs the image once. The finished Pod stays, so each pass finds the answer again. */
+/** Runs the image once. The finished Pod is kept, so each pass finds the answer again. */
 async function detectVersion({ metadata, spec: { image } }: Cache, { create, remove }: Pass) {
   const command = ["sh", "-c", "memcached --version > /dev/termination-log"];
   const pod = await create(Pod, {

@@ -382,7 +382,7 @@ test("run names the remedy for a missing CRD and for missing rights, and then re
     await kube.create(Widget, Widget.build({ name: "web" }, {}));
     const asDeveloper = ["--kubeconfig", `${env.KUBECONFIG}.developer`];
     expect((await run(asDeveloper)).stderr).toMatch(
-      /in all namespaces: .+ With rights in one namespace, add --watch-namespace NAME.\n$/,
+      /in all namespaces: .+ With permissions in one namespace, add --watch-namespace NAME.\n$/,
     );
     expect((await run([...asDeveloper, "--watch-namespace", "team"])).stderr).toMatch(
       /in the namespace team: .+ on widgets.example.org.\n$/,

@@ -41,7 +41,7 @@ const usage = (program: string): string => `Usage: ${program} [COMMAND] [OPTIONS
 Commands:
   run          Runs the controllers; the default
   crds         Prints the CustomResourceDefinitions
-  manifests    Prints all that runs the operator in a cluster: CRDs, rights and Deployment
+  manifests    Prints all that runs the operator in a cluster: CRDs, RBAC and Deployment
 
 Options:
   --kubeconfig FILE       As for kubectl; in a Pod, its service account is the default
@@ -289,7 +289,7 @@ async function checkAccess(
     if (error.code === "notFound" && isResource(kind))
       throw new ConfigurationError(`The cluster has no CRD for ${kind.kind}. ${howToInstall()}`);
     const isTooWide = error.code === "forbidden" && kind.namespaced && namespace === undefined;
-    const hint = isTooWide ? " With rights in one namespace, add --watch-namespace NAME." : "";
+    const hint = isTooWide ? " With permissions in one namespace, add --watch-namespace NAME." : "";
     throw new ConfigurationError(`${explainFailure("list", kind, namespace, error)}${hint}`, {
       cause: error,
     });

@@ -18,7 +18,7 @@ async function awaitingPurge(kube: KubeReader, namespace: string): Promise<Relea
 export async function explainReleased(kube: KubeReader, namespace: string): Promise<string[]> {
   return (await awaitingPurge(kube, namespace)).map(
     ({ bucket, claim }) =>
-      `ObjectBucketClaim ${claim.namespace}/${claim.name} is already gone. The command will keep its bucket; to use it, create the claim again with bucketName: ${bucket}`,
+      `ObjectBucketClaim ${claim.namespace}/${claim.name} is already gone. The command will keep its bucket; to use it, create the bucket claim again with bucketName: ${bucket}`,
   );
 }
 

@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Node } from "../../../src/library/kube/kinds.ts";
 import type { KubeObject } from "../../../src/library/kube/object.ts";
@@ -22,7 +21,7 @@ import { getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { monMap } from "../support/mon-map.ts";
 import { namespace } from "../support/operator.ts";
 import { type Prometheus, startPrometheus } from "../support/prometheus.ts";
-import { testCluster, top } from "../support/test-cluster.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 const nodes = [1, 2, 3];
 
@@ -114,13 +113,6 @@ describe("the typical home cluster, installed by Helm", () => {
         );
         expect(health).toBe((await ceph<{ status: string }>("health")).status);
       });
-      const picture = process.env["SCREENSHOT"];
-      if (picture === undefined) return;
-      // for docs/images/dashboard.png, without the notifications about modules that are not in this image
-      await page.waitForFunction("document.querySelector('.ngx-toastr') === null", {
-        timeout: 60_000,
-      });
-      await page.screenshot({ path: join(top, picture) });
     });
   });
 

@@ -105,7 +105,7 @@ spec:
                   description: Update OSDs only while all placement groups (PGs) are clean.
                 waitTimeoutForHealthyOSDInMinutes:
                   type: integer
-                  description: Minutes to wait for Ceph to allow an OSD to stop. Defaults to 10.
+                  description: Minutes to wait for Ceph to allow an OSD to stop, counted from when the last restarted mon, mgr or OSD is running again. Defaults to 10.
                   format: int64
                 cephConfig:
                   type: object

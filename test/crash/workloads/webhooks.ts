@@ -26,8 +26,7 @@ const named = (item: { readonly name?: string }) => item.name === name;
 const meshed = (spec: PodSpec): PodSpec => ({
   ...spec,
   priorityClassName: spec.priorityClassName ?? "system-cluster-critical",
-  // one that appends to a list which the operator says is applied over in each pass, to no effect:
-  // docs/start/limits.md
+  // one that appends to a list which the operator says is applied over in each pass, to no effect
   tolerations: spec.tolerations ?? [{ key: name, operator: "Exists" }],
   volumes: once(spec.volumes, named, { name, emptyDir: {} }),
   initContainers: once(spec.initContainers, (item) => item.name === `${name}-first`, {

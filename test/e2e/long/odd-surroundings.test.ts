@@ -49,7 +49,7 @@ const variable = { name: "MESH", value: "on" };
 
 /**
  * What policies and service meshes add to a Pod's template, however often the API server asks them.
- * A list of tolerations that the operator sets stays as it is: docs/start/limits.md.
+ * A list of tolerations that the operator sets stays as it is.
  */
 function meshed(template: PodTemplateSpec): PodTemplateSpec {
   const { metadata, spec } = template;

@@ -29,7 +29,7 @@ export const versionFields = {
     "Update OSDs only while all placement groups (PGs) are clean.",
   ).meta(acts("reset")),
   waitTimeoutForHealthyOSDInMinutes: whole(
-    "Minutes to wait for Ceph to allow an OSD to stop. Defaults to 10.",
+    "Minutes to wait for Ceph to allow an OSD to stop, counted from when the last restarted mon, mgr or OSD is running again. Defaults to 10.",
     { format: "int64" },
   ).meta(acts("reset")),
 } as const;

@@ -129,6 +129,8 @@ def hand_over(files: cephfs.LibCephFS) -> dict[str, float]:
     writer.join()
     times = [began, *(time_in_log(standby, words) for words in STEPS.values())]
     steps = {f"until {step}, s": times[index + 1] - times[index] for index, step in enumerate(STEPS)}
+    # now and then an MDS hands over its rank, but does not exit
+    mdss[active].kill()
     mdss[active].wait()
     start_mds(active)
     wait_for_standby()

@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import { CronJob, PersistentVolumeClaim, Role } from "../../src/library/kube/kinds.ts";
+import { CronJob, PersistentVolumeClaim } from "../../src/library/kube/kinds.ts";
 import { CephBlockPool } from "../../src/operator/api/ceph-block-pool/ceph-block-pool.ts";
 import { CephBlockPoolRadosNamespace } from "../../src/operator/api/ceph-block-pool-rados-namespace/rados-namespace.ts";
 import { CephCluster } from "../../src/operator/api/ceph-cluster/ceph-cluster.ts";
@@ -23,19 +23,6 @@ function installCrds(world: CrashWorld): void {
   installCsiOperator(world);
   installPrometheusOperator(world);
   for (const [kind, object] of installDriver(namespace)) world.user.create(kind, object);
-}
-
-/** Takes away the rights that only the watches on demand need, and that earlier releases lack. */
-function giveEarlierRights({ user }: CrashWorld): void {
-  const lacking =
-    /^(watch (persistentvolumeclaims|cronjobs|servicemonitors|clientprofiles|drivers)|(list|watch) (cephconnections|operatorconfigs))$/;
-  for (const role of user.list(Role, namespace)) {
-    const rules = (role.rules ?? []).map((rule) => ({
-      ...rule,
-      verbs: rule.verbs.filter((verb) => !lacking.test(`${verb} ${rule.resources?.join()}`)),
-    }));
-    user.change(Role, role, (it) => ({ ...it, rules }));
-  }
 }
 
 /** A cluster at rest with everything that the operator watches on demand. */
@@ -117,28 +104,6 @@ test("a cluster with CSI drivers, ServiceMonitors and daemons on claims sends no
   for (const name of [namespace, "team"]) removeObject(world, ClientProfile, name);
   removeObject(world, ServiceMonitor, "rook-ceph-mgr");
   await world.clock.advance(1000);
-  expectComplete(world);
-});
-
-test("with the rights of an earlier release it becomes Ready, and reads those objects in each pass", async () => {
-  const world = await start(installCrds, giveEarlierRights);
-
-  expectComplete(world);
-  expect(await requestsAtRest(world)).toEqual({
-    "get CephConnection": 2,
-    "get ClientProfile": 6,
-    "list Driver": 4,
-    "get OperatorConfig": 2,
-    "get ServiceMonitor": 2,
-    "list CronJob": 2,
-    "list PersistentVolumeClaim": 8,
-  });
-
-  const [ofTenant] = world.user
-    .list(ClientProfile)
-    .filter(({ spec }) => spec.rbd?.radosNamespace === "tenant");
-  removeObject(world, ClientProfile, ofTenant?.metadata.name ?? "");
-  await world.clock.advance(60_000);
   expectComplete(world);
 });
 

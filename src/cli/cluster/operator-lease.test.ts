@@ -24,7 +24,7 @@ test("a program that was built without a clone tells only its version", () => {
 });
 
 test.each([
-  ["an operator before 0.2.0", "rook-ceph-operator-a_1f", 0],
+  ["another program", "rook-ceph-operator-a_1f", 0],
   ["a Pod that is gone", "rook-ceph-operator-b_1f_v0.2.0+0123abcd", 0],
   ["an operator that has stopped renewing it", "rook-ceph-operator-a_1f_v0.2.0+0123abcd", 61_000],
 ])("the Lease of %s tells no build", (_, holder, ageMs) => {

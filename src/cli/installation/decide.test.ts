@@ -523,7 +523,7 @@ describe("the check of an installation", () => {
 
 test.each([
   ["rook-ceph-operator-a_1f_v0.2.0+0123abcd", "it is version 0.2.0, commit 0123abcd"],
-  ["rook-ceph-operator-a_1f", "its commit is unknown: it is older than 0.2.0"],
+  ["rook-ceph-operator-a_1f", "its commit is unknown: the Lease does not contain it"],
   ["", "its commit is unknown: none of its Pods holds the Lease"],
 ])('with a Lease of "%s", the check of the operator says: %s', async (holderIdentity, said) => {
   const { store, observe, install } = await kubernetes();

@@ -253,7 +253,7 @@ function explainBuild(leader: Installation["leader"]): string {
   if ("failure" in leader) return `${unknown}: ${leader.failure}`;
   const { isFresh, hasPod, isHeldOutside, build } = leader.value;
   if (!isHeldOutside && !(isFresh && hasPod)) return `${unknown}: none of its Pods holds the Lease`;
-  if (build === undefined) return `${unknown}: it is older than 0.2.0`;
+  if (build === undefined) return `${unknown}: the Lease does not contain it`;
   return `it is version ${build.version}, commit ${build.commit ?? "unknown"}`;
 }
 

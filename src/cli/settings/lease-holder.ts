@@ -14,7 +14,7 @@ export function holderIdentity(host: string, unique: string): string {
   return `${host}_${unique}_v${version}+${commit}`;
 }
 
-/** The build in a `holderIdentity`; undefined for an operator before 0.2.0. */
+/** The build in a `holderIdentity`; undefined if another program has written it. */
 export function buildOfHolder(holder: string): Build | undefined {
   const [, release, source] = /_v(\d[^_+]*)\+(.+)$/.exec(holder) ?? [];
   if (release === undefined) return undefined;

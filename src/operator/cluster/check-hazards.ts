@@ -1,4 +1,3 @@
-import { unlessKubeError } from "../api/if-installed.ts";
 import { StorageClass } from "../api/object-bucket-claim/storage-class.ts";
 import { mayFillAnother } from "../capacity/loss.ts";
 import { isWorthEstimating, observeSpace } from "../capacity/observe.ts";
@@ -54,8 +53,7 @@ export async function checkHazards(
     driverMountMode: ofDriver["ms_mode"],
     operatorPods: await operatorPodsFor(live, cluster, operatorNamespace),
   };
-  const allClasses = await unlessKubeError(kube.list(StorageClass), "forbidden");
-  const classes = classesOf(allClasses ?? [], cluster.metadata.namespace);
+  const classes = classesOf(await kube.list(StorageClass), cluster.metadata.namespace);
   const hazards = [
     ...(await overrideHazards(kube, cluster)),
     ...[cluster, ...classes].flatMap((object) => findHazards(object, facts)),

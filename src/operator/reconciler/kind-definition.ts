@@ -32,8 +32,8 @@ export interface ReadKind {
 }
 
 /**
- * Objects that only some clusters have. The operator watches them from the first read on. Without
- * the right to watch them, which earlier releases lack, each read goes to the API server.
+ * Objects that only some clusters have. The operator watches them from the first read on. Until
+ * the watch runs, for example while their CRD is missing, each read goes to the API server.
  */
 export interface OnDemandKind extends Selector {
   readonly kind: Kind;

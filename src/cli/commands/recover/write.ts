@@ -74,10 +74,7 @@ export async function pause(
   return record === undefined ? sign : kube.mergePatch(ConfigMap, metadata, record);
 }
 
-/**
- * Waits until the operator has seen the pause. One of an earlier release never does, and would undo
- * the command's work.
- */
+/** Waits until the operator has seen the pause. Before that, it could undo the command's work. */
 export function awaitOperator(
   { kube, clock }: RecoveryTools,
   { namespace, clusterName }: BuildContext,

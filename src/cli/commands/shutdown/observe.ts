@@ -130,8 +130,7 @@ export async function observe(tools: Tools): Promise<Seen> {
     const volumes = [...new Set([...ofDrivers, ...allVolumes.filter(isOnNfs)])];
     const claims = await observeDeletedClaims(kube, namespace);
     const [cluster] = home.clusters;
-    // an account with the rights of an earlier release may not read that ConfigMap
-    const hazards = cluster && (await unlessKubeError(overrideHazards(kube, cluster), "forbidden"));
+    const hazards = cluster && (await overrideHazards(kube, cluster));
     const state = await askCeph(tools, home);
     return { ...home, profiles, volumes, claims, hazards: hazards ?? [], nfsServers, state };
   });

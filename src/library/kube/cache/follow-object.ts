@@ -1,6 +1,6 @@
 import type { Clock } from "../clock.ts";
 import type { Kube } from "../kube.ts";
-import { silentLogger } from "../logger.ts";
+import { type Logger, silentLogger } from "../logger.ts";
 import type { Kind, ObjectKey } from "../object.ts";
 import { createReflector } from "./reflector.ts";
 
@@ -11,6 +11,8 @@ export interface FollowOptions {
   /** The object need not exist. */
   readonly key: ObjectKey;
   readonly clock: Clock;
+  /** Gets a warning whenever the watch fails, for example for a missing permission. */
+  readonly log?: Logger;
   /**
    * Milliseconds between two looks, while the object cannot be watched or a look must be repeated.
    */
@@ -33,7 +35,7 @@ export interface FollowOptions {
  * await followObject({ kube, kind: ConfigMap, key, clock: systemClock, againMs: 10_000, look }, signal);
  */
 export async function followObject(
-  { kube, kind, key, clock, againMs, look }: FollowOptions,
+  { kube, kind, key, clock, log = silentLogger, againMs, look }: FollowOptions,
   signal: AbortSignal,
 ): Promise<void> {
   let isDue = false;
@@ -56,10 +58,10 @@ export async function followObject(
       replace: (items) => note(items.length > 0),
       event: ({ type }) => (type === "bookmark" ? undefined : note(type !== "deleted")),
     },
-    // a missing right costs only requests, and a single watch needs no jitter
+    // a single watch needs no jitter
     clock,
     random: () => 0.5,
-    log: silentLogger,
+    log,
   });
   const over = new AbortController();
   signal.addEventListener("abort", wake, { once: true });

@@ -1,5 +1,4 @@
 import { Secret, type Stored } from "../../../library/kube/index.ts";
-import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { hostPort, msgr1Port, msgr2Port } from "../../ceph/mon-host.ts";
 import { csiSecrets } from "../../csi/configure/chosen-secret.ts";
@@ -53,8 +52,7 @@ export async function classRemarks(
   { kube }: Act,
   drivers: readonly Stored<Driver>[] | undefined,
 ): Promise<string[]> {
-  // the ClusterRole of an earlier release lacks this kind
-  const all = (await unlessKubeError(kube.list(StorageClass), "forbidden")) ?? [];
+  const all = await kube.list(StorageClass);
   const lack = lackOfDrivers(classesOf(all, context.namespace), drivers, nodes);
   return lack === undefined
     ? []
@@ -67,8 +65,8 @@ export async function classRemarks(
  */
 async function listedByRook({ context }: World, { kube, live }: Act): Promise<readonly string[]> {
   const { namespace, operatorNamespace } = context;
-  if (namespace === operatorNamespace) return (await monsInCsiConfig(kube, context)) ?? [];
+  if (namespace === operatorNamespace) return monsInCsiConfig(kube, context);
   if ((await kube.get(Secret, { namespace, name: csiSecrets.rbdProvisioner.name })) === undefined)
     return [];
-  return (await monsInCsiConfig(live, context)) ?? [];
+  return monsInCsiConfig(live, context);
 }

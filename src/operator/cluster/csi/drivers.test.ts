@@ -1,4 +1,4 @@
-import { describe, expect, jest, test } from "@jest/globals";
+import { describe, expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
 import { cephfsDriver, driverDefinitions } from "../../../../test/support/csi-drivers.ts";
 import { secretsOf } from "../../../../test/support/status-scene.ts";
@@ -11,6 +11,8 @@ import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { ClientProfile } from "../../api/shared/client-profile.ts";
 import { mountOptionsOf, OperatorConfig } from "../../csi/configure/mount-options.ts";
 import { Driver } from "../../csi/observe/drivers.ts";
+import { createReconciler } from "../../reconciler/create-reconciler.ts";
+import { clusterKind } from "../kind.ts";
 
 const namespace = "rook-ceph";
 const key = { namespace, name: "rook-ceph" };
@@ -104,24 +106,22 @@ describe("a StorageClass without a driver", () => {
     expect(await messageOf(world)).toBe("Cluster created successfully");
   });
 
-  test.each(["StorageClass", "Driver"])(
-    "is no remark if the rights of an earlier release hide the kind %s",
-    async (hidden) => {
-      const world = await withKinds();
-      await createClass(world, "block", rbd);
-      await world.kube.create(Driver, cephfsDriver(namespace));
-      const list = world.kube.list.bind(world.kube);
-      jest
-        .spyOn(world.dependencies.kube, "list")
-        .mockImplementation((kind, selection) =>
-          kind.kind === hidden
-            ? Promise.reject(new KubeError("forbidden", `cannot list ${kind.plural}`))
-            : list(kind, selection),
-        );
+  test.each([StorageClass, Driver])("reports a missing permission for $plural", async (hidden) => {
+    const world = await withKinds();
+    const refusal = `User "x" cannot list resource "${hidden.plural}" in API group ""`;
+    const kube: typeof world.dependencies.kube = {
+      ...world.dependencies.kube,
+      list: (kind, selection) =>
+        kind.kind === hidden.kind
+          ? Promise.reject(new KubeError("forbidden", refusal))
+          : world.kube.list(kind, selection),
+    };
+    const reconciler = createReconciler(clusterKind, { ...world.dependencies, kube });
 
-      expect(await messageOf(world)).toBe("Cluster created successfully");
-    },
-  );
+    await reconciler.reconcile(key, new AbortController().signal).catch(() => {});
+
+    expect((await world.cluster()).status?.message).toContain(hidden.plural);
+  });
 });
 
 test("a cluster remarks that the ConfigMap of Rook's earlier drivers lists a mon that no longer exists", async () => {

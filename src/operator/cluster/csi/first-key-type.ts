@@ -1,4 +1,3 @@
-import { unlessKubeError } from "../../api/if-installed.ts";
 import { StorageClass } from "../../api/object-bucket-claim/storage-class.ts";
 import { type CephxKeyType, cephxKeyType } from "../../ceph/cephx-key.ts";
 import { authList } from "../../ceph/commands/auth.ts";
@@ -39,8 +38,7 @@ async function allDriversKnowAes256k({ context }: World, { kube, live }: Act): P
 
   // a driver that ceph-csi-operator does not run has an unknown version
   const names = new Set(drivers.map(({ metadata }) => metadata.name));
-  const allClasses = (await unlessKubeError(kube.list(StorageClass), "forbidden")) ?? [];
-  const classes = classesOf(allClasses, namespace);
+  const classes = classesOf(await kube.list(StorageClass), namespace);
   if (classes.some(({ provisioner }) => !names.has(provisioner))) return false;
 
   const defaults = await driverDefaults(kube, operatorNamespace);

@@ -84,7 +84,7 @@ test("changes the drivers' Pods once for each change of their ConfigMap, those t
 test.each([
   ["a lost connection", new KubeError("unreachable", "no answer"), ["b", "b", "a"]],
   ["a Pod that is gone", new KubeError("notFound", "no such Pod"), ["b", "a"]],
-  ["the rights of an earlier release", new KubeError("forbidden", "cannot patch pods"), ["b"]],
+  ["a missing permission", new KubeError("forbidden", "cannot patch pods"), ["b"]],
 ])("a change that came while the operator was down, and %s", async (_, failure, patches) => {
   const { start, configure, patchesIn } = await setUp(failure);
   await configure("one cluster");

@@ -1,12 +1,14 @@
 import { expect, test } from "@jest/globals";
 import { csiDefinitions } from "../../../../test/support/csi-definitions.ts";
-import { CustomResourceDefinition, KubeError, silentLogger } from "../../../library/kube/index.ts";
+import { type Line, loggerInto } from "../../../../test/support/recorded-log.ts";
+import { CustomResourceDefinition, KubeError } from "../../../library/kube/index.ts";
 import { createFakeKube, createVirtualClock } from "../../../library/simkube/index.ts";
 import { createCsiProbe } from "./csi-probe.ts";
 
 function setUp(mayWatch: boolean) {
   const kube = createFakeKube({ strict: true });
   const clock = createVirtualClock();
+  const lines: Line[] = [];
   const counts = { requests: 0, installed: 0 };
   const get: typeof kube.get = (kind, key) => {
     counts.requests += 1;
@@ -19,7 +21,7 @@ function setUp(mayWatch: boolean) {
   const probe = createCsiProbe({
     kube: { ...kube, get, ...(mayWatch ? {} : refused) },
     clock,
-    log: silentLogger,
+    log: loggerInto(lines),
     namespace: "default",
     looksAgain: true,
     onInstalled: () => void (counts.installed += 1),
@@ -28,7 +30,7 @@ function setUp(mayWatch: boolean) {
   void probe.run({ stop: stop.signal });
   const install = () =>
     Promise.all(csiDefinitions.map((each) => kube.create(CustomResourceDefinition, each)));
-  return { clock, counts, probe, stop, install };
+  return { clock, counts, lines, probe, stop, install };
 }
 
 test("asks once while the kinds are missing, and notices at once when they are installed", async () => {
@@ -43,12 +45,12 @@ test("asks once while the kinds are missing, and notices at once when they are i
   expect([await probe.hasCsi(), counts]).toEqual([true, { requests: 2, installed: 1 }]);
 });
 
-test("with the rights of an earlier release, notices them within 30 s", async () => {
-  const { clock, counts, probe, stop, install } = setUp(false);
-  await clock.advance(100_000);
-  await install();
-  await clock.advance(30_000);
+test("warns if it may not watch the CRD", async () => {
+  const { clock, lines, stop } = setUp(false);
+  await clock.advance(1);
   stop.abort();
 
-  expect([await probe.hasCsi(), counts.installed]).toEqual([true, 1]);
+  expect(lines).toContainEqual(
+    expect.objectContaining({ level: "warn", error: "cannot list customresourcedefinitions" }),
+  );
 });

@@ -24,10 +24,7 @@ export interface CsiProbe {
   health(): undefined;
 }
 
-/**
- * Milliseconds between two requests, if the operator has the ClusterRole of an earlier release and
- * cannot watch.
- */
+/** Milliseconds after which it asks again if the CRD exists, but its kind is not served yet. */
 const againMs = 30_000;
 
 const definition = { name: "cephconnections.csi.ceph.io" } as const;
@@ -62,7 +59,7 @@ export function createCsiProbe(options: {
   const wait = async ({ stop }: { readonly stop: AbortSignal }): Promise<void> => {
     if (await hasCsi().catch(() => false)) return;
     await followObject(
-      { kube, kind: CustomResourceDefinition, key: definition, clock, againMs, look },
+      { kube, kind: CustomResourceDefinition, key: definition, clock, log, againMs, look },
       stop,
     );
   };

@@ -101,7 +101,7 @@ export async function mountOptionsOfDriver(
 /** The settings that a Driver in the namespace inherits if it lacks them. */
 export async function driverDefaults(kube: KubeReader, namespace: string): Promise<DriverSpec> {
   const reading = kube.get(OperatorConfig, { namespace, name: "ceph-csi-operator-config" });
-  const config = await unlessKubeError(reading, "notFound", "forbidden");
+  const config = await unlessKubeError(reading, "notFound");
   return config?.spec?.driverSpecDefaults ?? {};
 }
 

@@ -34,15 +34,12 @@ export const Driver = defineKind<Driver>({
   namespaced: true,
 });
 
-/**
- * The Drivers in a namespace; undefined if Kubernetes does not have that kind, or if the operator
- * has the Role of an earlier release.
- */
+/** The Drivers in a namespace; undefined if Kubernetes does not have that kind. */
 export function driversIn(
   kube: Pick<KubeReader, "list">,
   namespace: string,
 ): Promise<readonly Stored<Driver>[] | undefined> {
-  return unlessKubeError(kube.list(Driver, { namespace }), "notFound", "forbidden");
+  return unlessKubeError(kube.list(Driver, { namespace }), "notFound");
 }
 
 /** Selects the Pods of these drivers: those that create volumes, and those that mount them. */

@@ -1,4 +1,4 @@
-import { ConfigMap, isKubeError, type KubeReader } from "../../../library/kube/index.ts";
+import { ConfigMap, type KubeReader } from "../../../library/kube/index.ts";
 import { parseJson } from "../../text.ts";
 
 /**
@@ -9,7 +9,7 @@ export const rooksCsiConfig = "rook-ceph-csi-config";
 
 /**
  * The addresses of mons that this ConfigMap lists for the cluster in `namespace`, with ports; empty
- * if it has no entry for the cluster, and undefined if the operator may not read it.
+ * if it has no entry for the cluster.
  */
 export async function monsInCsiConfig(
   kube: Pick<KubeReader, "get">,
@@ -17,21 +17,16 @@ export async function monsInCsiConfig(
     namespace,
     operatorNamespace,
   }: { readonly namespace: string; readonly operatorNamespace: string },
-): Promise<readonly string[] | undefined> {
-  try {
-    const found = await kube.get(ConfigMap, { namespace: operatorNamespace, name: rooksCsiConfig });
-    const own = entriesIn(found).filter(
-      (entry) => entry?.clusterID === namespace || entry?.namespace === namespace,
-    );
-    return [
-      ...new Set(
-        own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])),
-      ),
-    ];
-  } catch (error) {
-    if (isKubeError(error, "forbidden")) return undefined;
-    throw error;
-  }
+): Promise<readonly string[]> {
+  const found = await kube.get(ConfigMap, { namespace: operatorNamespace, name: rooksCsiConfig });
+  const own = entriesIn(found).filter(
+    (entry) => entry?.clusterID === namespace || entry?.namespace === namespace,
+  );
+  return [
+    ...new Set(
+      own.flatMap((entry) => (Array.isArray(entry?.monitors) ? entry.monitors.map(String) : [])),
+    ),
+  ];
 }
 
 /**

@@ -10,8 +10,6 @@ import type { PodRefusal } from "./pod-refusal.ts";
 export function refusedPodTrouble(refusal: PodRefusal, fields: SettingFields): Trouble {
   const what = "is not updated, because the API server would refuse its new Pod";
   switch (refusal.type) {
-    case "quotasUnknown":
-      return { what: "waits until others have their new Pods", since: undefined, help: "" };
     case "quotaPending":
       return {
         what: "is not updated, because a quota may refuse its new Pod",

@@ -89,7 +89,6 @@ test.each([
     "status unknown for quota: q, resources: requests.memory",
     "answer",
   ],
-  ["a Role from before the operator needed this right", noRight("pods"), undefined],
   [
     "a webhook that cannot be asked in a dry run",
     'admission webhook "x" does not support dry run',
@@ -179,8 +178,9 @@ function priority(operator: string) {
   return { scopeSelector: { matchExpressions } };
 }
 
-test("without the right to read quotas, only one daemon of a batch may grow", async () => {
-  const batch = [...growing(), change("d")];
-
-  expect(await refused(batch, { quotas: "forbidden" })).toEqual({ b: "batch", c: "batch" });
+test.each<[string, Server]>([
+  ["pods", { refuses: () => noRight("pods") }],
+  ["resourcequotas", { quotas: "forbidden" }],
+])("fails with the missing permission for %s", async (resource, server) => {
+  await expect(refused(growing(), server)).rejects.toThrow(noRight(resource));
 });

@@ -5,9 +5,7 @@ import {
   Deployment,
   isSameJson,
   type Job,
-  type Kind,
   type Kube,
-  type KubeObject,
   type KubeReader,
   LimitRange,
   type Named,
@@ -23,7 +21,6 @@ import { creationFailure, isReady, presentPods } from "../pod/pods.ts";
 import { amountOf, exceededLimits, hasPendingLimit, quotaUse } from "../pod/quota-use.ts";
 import { limitRangeRefusal } from "../trouble/remedy-for.ts";
 import { type Replacement, type Shortage, shortagesOf } from "./fit-quotas.ts";
-import { ifAllowed } from "./if-allowed.ts";
 import type { RolloutWorld } from "./world.ts";
 
 /** Why the API server would refuse the new Pod of a daemon. */
@@ -32,9 +29,7 @@ export type PodRefusal =
   | { readonly type: "answer"; readonly message: string; readonly limitRanges: readonly string[] }
   | ({ readonly type: "quota" } & Shortage)
   /** This quota is about to take effect, and may then refuse the Pod. */
-  | { readonly type: "quotaPending"; readonly quota: string }
-  /** The operator may not read the quotas, so daemons that need more restart one at a time. */
-  | { readonly type: "quotasUnknown"; readonly fitsAlone: true };
+  | { readonly type: "quotaPending"; readonly quota: string };
 
 /** A daemon's wanted and present Deployment. */
 export interface PodChange {
@@ -137,10 +132,7 @@ function refusesReplicaSet(why: string, { deployments }: Seen): boolean {
   );
 }
 
-/**
- * Tries a Pod with the workload's template in a dry run; `why` is the API server's refusal. The
- * result is empty without the right to create Pods.
- */
+/** Tries a Pod with the workload's template in a dry run; `why` is the API server's refusal. */
 export async function tryPod(
   kube: Clients["kube"],
   workload: Named<Deployment> | Named<Job>,
@@ -163,11 +155,9 @@ export async function tryPod(
     spec,
   };
   let pod: Pod | undefined;
-  const why = await ifAllowed(() =>
-    rejectionOf(async () => {
-      pod = await kube.apply(Pod, given, asDryRun);
-    }),
-  );
+  const why = await rejectionOf(async () => {
+    pod = await kube.apply(Pod, given, asDryRun);
+  });
   return { pod, why };
 }
 
@@ -185,7 +175,7 @@ async function limitRangesBehind(why: string, seen: Seen, clients: Clients): Pro
         item.maxLimitRequestRatio,
       ])
       .some((amounts = {}) => Object.keys(amounts).some((resource) => why.includes(resource)));
-  const ranges = (await listIfAllowed(LimitRange, seen, clients)) ?? [];
+  const ranges = await clients.live.list(LimitRange, { namespace: seen.context.namespace });
   return ranges.filter(concerns).map(({ metadata }) => metadata.name);
 }
 
@@ -222,34 +212,14 @@ async function quotaRefusals(
   clients: Clients,
   batch: readonly Replacement[],
 ): Promise<(readonly [string, PodRefusal])[]> {
-  const quotas = await listIfAllowed(ResourceQuota, seen, clients);
-  const shortages = shortagesOf(batch, quotas ?? []);
-  const unsure =
-    quotas === undefined
-      ? batch.filter((each) => !shortages.has(each.daemon) && needsMore(each)).slice(1)
-      : [];
+  const quotas = await clients.live.list(ResourceQuota, { namespace: seen.context.namespace });
+  const shortages = shortagesOf(batch, quotas);
   const waiting = batch.flatMap(({ daemon, next }) => {
-    const quota = quotas?.find((each) => hasPendingLimit(each, next))?.metadata.name;
+    const quota = quotas.find((each) => hasPendingLimit(each, next))?.metadata.name;
     return quota === undefined ? [] : [[daemon, { type: "quotaPending", quota }] as const];
   });
   return [
     ...[...shortages].map(([daemon, each]) => [daemon, { type: "quota", ...each }] as const),
-    ...unsure.map(({ daemon }) => [daemon, { type: "quotasUnknown", fitsAlone: true }] as const),
     ...waiting,
   ];
-}
-
-const usualResources: readonly string[] = ["requests", "limits"].flatMap((side) =>
-  ["cpu", "memory", "ephemeral-storage"].map((name) => `${side}.${name}`),
-);
-
-const needsMore = ({ present: [present], nextUse }: Replacement): boolean =>
-  usualResources.some((resource) => nextUse(resource) > quotaUse(present, resource));
-
-function listIfAllowed<T extends KubeObject>(
-  kind: Kind<T>,
-  { context: { namespace } }: Seen,
-  { live }: Clients,
-): Promise<readonly Stored<T>[] | undefined> {
-  return ifAllowed(() => live.list(kind, { namespace }));
 }

@@ -56,7 +56,7 @@ export async function takeOverRefusal(
     namespace: cluster.metadata.namespace,
     operatorNamespace,
   });
-  if (listed?.length === 0 || ((await driversIn(live, operatorNamespace)) ?? []).length > 0)
+  if (listed.length === 0 || ((await driversIn(live, operatorNamespace)) ?? []).length > 0)
     return undefined;
   return { type: "oldCsi", version };
 }

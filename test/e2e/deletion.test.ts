@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
-import type { Event } from "../../src/library/kube/kinds.ts";
+import type { Deployment, Event } from "../../src/library/kube/kinds.ts";
 import type { KubeObject } from "../../src/library/kube/object.ts";
 import {
   cephCluster,
@@ -164,6 +164,9 @@ describe("a deleted CephCluster on one node", () => {
     const ready = await timed(() => waitForReady());
 
     report(`Ready again on the wiped disk after ${ready} s`);
+    // a cluster without OSDs can be Ready, too
+    const osds = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-osd");
+    expect(osds.map(({ status }) => status?.readyReplicas)).toEqual([1]);
   });
 
   test("is followed by none that takes its data for its own, unless it was to leave nothing", async () => {

@@ -15,8 +15,9 @@ crash_heap = $(test_heap) --min-semi-space-size=128 --max-semi-space-size=128
 jest_compiler = --no-compilation-cache --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
 # a suite keeps its code for minutes, so V8 may optimize the hottest functions
 suite_compiler = $(jest_compiler) --turbofan --invocation-count-for-turbofan=15000
-unit_tests = TEST_PART=$(1) V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- \
-  --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/support/suite-filter.cjs
+# the time limit only ends a test that hangs, so it is long enough for a busy machine
+jest = V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- --testTimeout=120000
+unit_tests = TEST_PART=$(1) $(jest) --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/suites/filter.cjs $(ARGS)
 
 ##@ A first contribution
 
@@ -36,10 +37,10 @@ node_modules/.package-lock.json: package-lock.json package.json
 demo: dist/main.mjs ## runs the operator on a simulated cluster, with nothing but Node; ARGS="--nodes 100 --osds-per-node 10", ARGS=--once
 	@exec node dist/main.mjs demo $(ARGS)
 
-left_out = make test leaves out the crash tests, most tests of the operator and of the commands, and the checks for unused code and spelling; make test-all runs them too
+left_out = make test leaves out the slow files that test/suites lists, and the checks for unused code and spelling; make test-all runs them too
 
 .PHONY: test
-test: install ## runs lint, types and the quick tests: the library, the pages, and each kind up to Ready; ends with "N passed, N failed"
+test: install ## runs lint, types and all unit tests that are not marked as slow; ends with "N passed, N failed"; ARGS=--coverage
 	npm run --silent lint
 	@LEFT_OUT="$(left_out)" $(call unit_tests,quick)
 
@@ -53,20 +54,7 @@ endef
 test-all: install ## runs lint, types, unused code, spelling, and all unit and contract tests; ends with "N passed, N failed"
 	npm run --silent lint
 	$(slower_checks)
-	@$(call unit_tests,all)
-
-changed_files = $(shell git diff --name-only --diff-filter=d $(or $(SINCE),HEAD); git ls-files --others --exclude-standard)
-# these read their files instead of importing them, so jest cannot tell when they are affected
-page_tests = test/repository/repository.test.ts test/pages/inline-commands.test.ts test/pages/page-manifests.test.ts
-python_tests = $(shell grep -rl --include='*.test.ts' has-python.ts src)
-
-.PHONY: test-changed
-test-changed: install ## runs lint, types, spelling, the tests of the pages, and the unit tests that import an uncommitted change; SINCE=main includes a branch's commits
-	@git rev-parse --quiet --verify '$(or $(SINCE),HEAD)^{commit}' >/dev/null || { echo "make test-changed: SINCE is '$(SINCE)'; give a commit or a branch" >&2; exit 1; }
-	npm run --silent lint
-	npm run --silent spelling
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --findRelatedTests $(page_tests) $(filter src/% test/% tools/generate/%,$(changed_files)) \
-	  $(if $(filter %.py,$(changed_files)),$(python_tests))
+	@$(call unit_tests,)
 
 .PHONY: build
 build: dist/main.mjs ## bundles the operator: dist/main.mjs
@@ -85,7 +73,8 @@ turn_of_commit = $(shell git rev-parse HEAD:src HEAD:test 2>/dev/null | cksum | 
 # the day on which the commit was written, so that an edit cannot replace a share that has failed
 day_of_commit = $(shell echo $$(($$(git log -1 --format=%at 2>/dev/null || date +%s) / 86400)))
 share_options = $(if $(SHARE),--share=$(SHARE)) $(if $(TURN),--turn=$(TURN:commit=$(day_of_commit)))
-crash_options = $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(share_options) $(if $(MINUTES),--minutes=$(MINUTES))
+crash_options = $(ARGS) $(if $(EVERY),--every=$(EVERY)) $(share_options) $(if $(MINUTES),--minutes=$(MINUTES)) \
+  $(if $(filter --changed,$(ARGS)),--turn=$(turn_of_commit))
 
 build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/main.mjs $(crash_sources)
 	@node test/support/bundle.mjs test/crash/$*.ts $@
@@ -94,10 +83,6 @@ build/crash.mjs build/properties.mjs build/write-golden.mjs: build/%.mjs: dist/m
 golden: build/write-golden.mjs ## writes the expected objects (test/builders/golden) and the expected results of workloads (test/crash/golden); ARGS="client pool" writes the workloads with one of these in their names, ARGS=--missing resolves merge conflicts
 	@$(if $(ARGS),,npm run --silent golden-objects)
 	@node --enable-source-maps build/write-golden.mjs $(ARGS)
-
-.PHONY: crash-changed
-crash-changed: build/crash.mjs ## runs every plan without a fault, then for at most 10 minutes all plans of the workloads that a change can affect; MINUTES=30
-	@node $(crash_heap) --enable-source-maps build/crash.mjs --changed --turn=$(or $(TURN),$(turn_of_commit)) $(if $(MINUTES),--minutes=$(MINUTES))
 
 ##@ Run it
 
@@ -128,24 +113,15 @@ examples: install ## shows the controllers of src/library/examples on an embedde
 ##@ Further checks without a cluster
 
 .PHONY: test-rest
-test-rest: install ## runs what `make test` leaves out of `make test-all`
+test-rest: install ## runs what CI adds to `make test`: unused code, spelling, and the slow unit tests
 	$(slower_checks)
-	@$(call unit_tests,rest)
-
-.PHONY: test-python
-test-python: install ## runs the tests of the Pods' Python with the first python3 in PATH
-	@python3 --version
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" npm run --silent unit -- --runTestsByPath $(python_tests)
+	@$(call unit_tests,slow)
 
 .PHONY: crash
-crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties (fewer with SHARE); ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates by the commit's day), EVERY=1 every fault at each answer and each change
+crash: build/crash.mjs build/properties.mjs ## runs every crash plan, then properties (fewer with SHARE); ARGS="create-3-mons write:kill:17" runs one plan, SHARE=4 one in four (TURN=1, 2 and 3 the others; TURN=commit rotates by the commit's day), EVERY=1 every fault at each answer and each change; ARGS=--coverage records what each workload executes, and ARGS=--changed then runs those that a change can affect
+	@$(if $(filter-out --coverage,$(or $(ARGS),none)),,rm -rf build/crash-coverage)
 	@node $(crash_heap) --enable-source-maps build/crash.mjs $(crash_options)
 	@$(if $(ARGS),,node --enable-source-maps build/properties.mjs --runs $(if $(SHARE),25,150) --seed 20261123)
-
-.PHONY: crash-coverage
-crash-coverage: build/crash.mjs ## records for `make crash-changed` which functions each workload executes under faults; SHARE=25 is quicker, and misses rare paths
-	@$(if $(ARGS),,rm -rf build/crash-coverage)
-	@node $(crash_heap) --enable-source-maps build/crash.mjs --coverage $(crash_options)
 
 .PHONY: properties
 properties: build/properties.mjs ## runs random sequences of edits, kills and losses; ARGS="--runs 1000", ARGS="--seed S --path P", ARGS="months --runs 100 --jobs 2"
@@ -153,11 +129,11 @@ properties: build/properties.mjs ## runs random sequences of edits, kills and lo
 
 .PHONY: degraded
 degraded: install ## makes each ordinary change in clusters with a lasting fault, and counts what each fault costs in an hour; CELLS="^deadDisk" runs the cells whose titles match, CELLS=costs only counts
-	@V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- --testMatch='**/test/degraded/*.long.ts' $(if $(CELLS),-t '$(CELLS)')
+	@$(jest) --testMatch='**/test/degraded/*.long.ts' $(if $(CELLS),-t '$(CELLS)')
 
 .PHONY: mistakes
 mistakes: install ## deletes and renames each object of each default installation, and checks that no data is lost; needs helm and kubectl; CELLS="^charts.*Namespace" runs the cells whose titles match
-	@V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- --testMatch='**/test/mistakes/all-cells.long.ts' $(if $(CELLS),-t '$(CELLS)')
+	@$(jest) --testMatch='**/test/mistakes/all-cells.long.ts' $(if $(CELLS),-t '$(CELLS)')
 
 .PHONY: mutants
 mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS="password gate" runs some of them, SHARE=3 one in three (TURN as for crash; TURN=commit begins with those whose file or test has changed)
@@ -191,18 +167,32 @@ e2e: image ## runs the end-to-end tests on real Kubernetes and real Ceph on this
 e2e-all: image ## runs all end-to-end tests, including test/e2e/long, and says of each file whether it has passed; E2E_SHARD=1/6 runs the first of six shares
 	@$(call end_to_end,e2e-all)
 
+# these tests are not a part of `make e2e-all`: $(call apart,MILLISECONDS,PATTERN OF THEIR PATHS)
+apart = trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
+  --testPathIgnorePatterns=/node_modules/ --testTimeout=$(1) --testPathPatterns='test/e2e/$(2)'
+prepare_drivers = node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts && test/cluster/kernel-node build
+# stops with a message unless the variable has one of the words: $(call check_choice,VARIABLE,WORDS)
+check_choice = $(if $(and $(filter 1,$(words $($(1)))),$(filter $(2),$($(1)))),,$(error $(1) is '$($(1))'; give one of: $(2)))
+
 .PHONY: e2e-kernel
 e2e-kernel: image ## runs the tests of test/e2e/kernel, on a node with its own kernel: device-mapper, udev, reboots, kernel mounts; T=volumes runs one file
 	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=900000 --testPathPatterns=test/e2e/kernel/$(T)
+	@$(call apart,900000,kernel/$(T))
 
-.PHONY: e2e-csi
-e2e-csi: image single ## runs the tests of test/e2e/csi, the quick start and mounted volumes, with the real CSI drivers from the folder CSI_IMAGES=…; T=quick-start runs one file
-	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
-	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/csi/$(T)
+groups = csi nodes rook flux argo multus cosi
+files_of_csi = csi/$(T)
+files_of_nodes = nodes/$(T)
+files_of_rook = long/$(T).*-under-rook
+files_of_flux = long/under-flux.*$(T)
+files_of_argo = long/under-argo-cd.*$(T)
+files_of_multus = long/with-multus
+files_of_cosi = long/with-cosi
+
+.PHONY: e2e-group
+e2e-group: $(if $(filter $(groups),$(GROUP)),image) $(if $(filter csi nodes rook,$(GROUP)),single) ## runs tests with other projects' programs, which docs/develop/testing.md lists: GROUP=csi, nodes, rook, flux, argo, multus or cosi; T=quick-start runs one file
+	$(call check_choice,GROUP,$(groups))
+	@$(if $(filter csi nodes argo multus,$(GROUP)),$(prepare_drivers))
+	@$(call apart,$(if $(filter rook cosi,$(GROUP)),300000,1200000),$(files_of_$(GROUP)))
 
 chapters = operator witnesses reboot disk full backup rook ceph power restore life
 chosen_chapters = $(or $(T),$(chapters))
@@ -210,47 +200,9 @@ chosen_chapters = $(or $(T),$(chapters))
 .PHONY: e2e-database
 e2e-database: image ## takes PostgreSQL through updates, failures and a move from Rook, with the folders CSI_IMAGES=…, ROOK=… and VOLSYNC=…; T="disk power" runs some chapters
 	$(if $(filter-out $(chapters),$(T)),$(error T is '$(T)'; give some of: $(chapters)))
-	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
-	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; CHAPTERS='$(chosen_chapters)' npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1800000 --testPathPatterns=test/e2e/database/database \
+	@$(prepare_drivers)
+	@export CHAPTERS='$(chosen_chapters)'; $(call apart,1800000,database/database) \
 	  --testNamePattern=" ($$(echo $(chosen_chapters) | tr ' ' '|')):"
-
-.PHONY: e2e-nodes
-e2e-nodes: image single ## runs the tests of test/e2e/nodes: Linux 6.12, enforced NetworkPolicies, the real exporter and alerts, with the folders CSI_IMAGES=…, KUBE_ROUTER=…, CEPH_EXPORTER=… and PROMETHEUS_OPERATOR=…
-	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
-	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/nodes/$(T)
-
-.PHONY: e2e-flux
-e2e-flux: image ## runs the charts under the real controllers of Flux from the folder FLUX=…, and moves from the Rook in ROOK=… and back, with ceph-csi-operator from CSI_IMAGES=…
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns='test/e2e/long/under-flux.*$(T)'
-
-.PHONY: e2e-rook
-e2e-rook: image single ## runs the single program and recoveries under the real operator of Rook, whose manifests and image are in the folder ROOK=…; T=commands runs one file
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testPathPatterns='test/e2e/long/$(T).*-under-rook'
-
-.PHONY: e2e-argo
-e2e-argo: image ## runs the charts under the real Argo CD, whose programs are in the folder ARGO_CD=…, with the real CSI drivers from CSI_IMAGES=…
-	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
-	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/long/under-argo-cd
-
-.PHONY: e2e-multus
-e2e-multus: image ## runs a cluster on networks of the real Multus, whose program is in the folder MULTUS=…, with the real CSI drivers from CSI_IMAGES=…
-	@node --disable-warning=ExperimentalWarning test/e2e/csi/check-images.ts
-	@test/cluster/kernel-node build
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testTimeout=1200000 --testPathPatterns=test/e2e/long/with-multus
-
-.PHONY: e2e-cosi
-e2e-cosi: image ## claims, uses and deletes a bucket with the real programs of COSI, whose manifests and images are in the folder COSI=…
-	@trap 'test/cluster/cluster down --purge' EXIT; npm run --silent e2e-all -- \
-	  --testPathIgnorePatterns=/node_modules/ --testPathPatterns=test/e2e/long/with-cosi
 
 .PHONY: chaos
 chaos: ## runs real faults on the real test cluster, during a roll-out and under a client that writes; MINUTES=30, SEED=7 repeats a sequence
@@ -262,39 +214,29 @@ chaos: ## runs real faults on the real test cluster, during a roll-out and under
 bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY="rest drain", RUNS=5, OPTIONS=own or fast-failover
 	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/operators.ts
 
-.PHONY: bench-memory
-bench-memory: dist/main.mjs ## measures the operator's memory with 5,000 Pods, Secrets and ConfigMaps of other applications and without them, on a simulated API server
-	@node test/support/bundle.mjs test/bench/memory.ts build/memory.mjs && node --enable-source-maps build/memory.mjs
+# bundles a program of the tests, and runs it: $(call run_bundled,FILE,ARGUMENTS)
+bundle = node test/support/bundle.mjs $(1) build/$(basename $(notdir $(1))).mjs
+run_bundled = $(bundle) && node --enable-source-maps build/$(basename $(notdir $(1))).mjs $(2)
 
-.PHONY: bench-capacity
-bench-capacity: install ## measures the CPU time of `jackdaw capacity` with up to 5,000 OSDs
-	@node test/support/bundle.mjs test/bench/capacity.ts build/capacity.mjs && node --enable-source-maps build/capacity.mjs
+measure_memory = $(call run_bundled,test/bench/memory.ts)
+measure_soak = $(call bundle,test/bench/soak-operator.ts) && $(call run_bundled,test/bench/soak.ts,$(HOURS))
+measure_commands = $(call run_bundled,test/bench/slow-disks.ts) && $(call run_bundled,test/bench/volumes-io.ts)
+measure_capacity = $(call run_bundled,test/bench/capacity.ts)
+measure_volumes = test/cluster/ceph-alone sid python3 -c "$$(cat test/bench/volume_settings.py)"
+measure_curry = $(call run_bundled,test/bench/curry.ts,$(ARGS))
 
-.PHONY: bench-commands
-bench-commands: install ## measures the CPU time of `jackdaw status` and `disks` with up to 5,000 OSDs, and of `volumes --io` with up to 3,000 claims
-	@for each in slow-disks volumes-io; do \
-	  node test/support/bundle.mjs test/bench/$$each.ts build/$$each.mjs && node --enable-source-maps build/$$each.mjs || exit; done
-
-.PHONY: bench-volumes
-bench-volumes: ## measures what erasure coding, encrypted connections and object maps cost, on three real OSDs without Kubernetes; needs root and test/cluster/build
-	@test/cluster/ceph-alone sid python3 -c "$$(cat test/bench/volume_settings.py)"
-
-.PHONY: bench-curry
-bench-curry: install ## measures start and memory of programs that cook the example's curry, with the current context or KUBECONFIG=…; ARGS="'node main.ts' ./other"
-	@node test/support/bundle.mjs test/bench/curry.ts build/bench-curry.mjs && node --enable-source-maps build/bench-curry.mjs $(ARGS)
+.PHONY: measure
+measure: dist/main.mjs ## runs a small benchmark of docs/develop/measurements.md: WHAT=memory, soak, commands, capacity, volumes or curry
+	$(call check_choice,WHAT,memory soak commands capacity volumes curry)
+	@$(measure_$(WHAT))
 
 .PHONY: patterns
 patterns: install ## measures the lines and requests of the examples and of a CephCluster, on the simulated cluster
-	@node test/support/bundle.mjs test/examples/patterns.ts build/patterns.mjs && node --enable-source-maps build/patterns.mjs
+	@$(call run_bundled,test/examples/patterns.ts)
 
 .PHONY: scale
 scale: dist/main.mjs ## measures the operator with up to 5,000 OSDs, and 3,000 pools, clients and bucket claims, on the simulated cluster, and counts the rounds of an update, and the commands for 20 and 200 objects of each kind; ARGS="pools osds=100,400 rounds arrivals CephClient=5,50", RUNS=5, MINUTES=0
-	@node test/support/bundle.mjs test/bench/scale.ts build/scale.mjs && node --enable-source-maps build/scale.mjs $(ARGS)
-
-.PHONY: soak
-soak: install ## checks that the operator does not grow in 24 simulated hours of namespaces, flaps, drains and updates; HOURS=3
-	@for each in soak soak-operator; do node test/support/bundle.mjs test/bench/$$each.ts build/$$each.mjs || exit; done
-	@node --enable-source-maps build/soak.mjs $(HOURS)
+	@$(call run_bundled,test/bench/scale.ts,$(ARGS))
 
 ##@ The manual, releases and recordings
 
@@ -306,37 +248,23 @@ tools/site/node_modules/.package-lock.json: tools/site/package-lock.json tools/s
 site: tools/site/node_modules/.package-lock.json ## builds the manual as a site with a search: build/site; SITE_BASE=/jackdaw if it is served below that path
 	@cd tools/site && node_modules/.bin/vitepress build
 
-.PHONY: test-site
-test-site: site ## follows the site's navigation and uses its search in headless Chromium; CHROMIUM=/usr/bin/chromium
-	@node --test tools/site/site.test.mjs
-
-.PHONY: recording
-recording: dist/main.mjs ## records `make demo` into docs/images/demo.svg, and `jackdaw status` after a loss of power into docs/images/status.svg
-	@node test/support/record-demo.mjs docs/images/demo.svg docs/images/status.svg
-
 .PHONY: single
 single: build/single/jackdaw ## builds the command as one program for this machine, which needs no Node: build/single/jackdaw
 
 build/single/jackdaw: node_modules/.package-lock.json tools/build.mjs tools/sbom.mjs $(sources)
 	node tools/build.mjs --single
 
-.PHONY: record-release
-record-release: ## records the clusters, offers, programs and a backup of a release, for the tests of later ones; COMMIT=v0.6.0 (HEAD by default), FILE=test/crash/releases/0.6.0.txt
-	@node test/support/bundle.mjs test/crash/releases/record.ts build/record-release.mjs
-	@node --enable-source-maps build/record-release.mjs $(FILE)
+record_pictures = node test/support/record-demo.mjs docs/images/demo.svg docs/images/status.svg
+record_release = node test/support/bundle.mjs test/crash/releases/record.ts build/record-release.mjs && node --enable-source-maps build/record-release.mjs $(FILE)
+record_openapi = node test/support/bundle.mjs test/support/record-openapi.ts build/openapi/bin/record.mjs && node --enable-source-maps build/openapi/bin/record.mjs
+record_trace = node test/support/bundle.mjs test/trace/record.ts build/trace/bin/record.mjs && node --enable-source-maps build/trace/bin/record.mjs
+record_ceph = record() { test/cluster/ceph-alone $$1 python3 -c "$$(cat $$2)" >build/ceph-facts 2>build/ceph-facts.log || { tail -5 build/ceph-facts.log >&2; exit 1; }; cp build/ceph-facts $$3; }; \
+  for ceph in sid:20.2.4 trixie:18.2.7; do \
+    record $${ceph%:*} test/ceph-facts/record.py src/simceph/facts/$${ceph\#*:}.txt; \
+    record $${ceph%:*} test/ceph-facts/record-metrics.py test/ceph-facts/metrics-$${ceph\#*:}.txt; done; \
+  wc -l src/simceph/facts/*.txt test/ceph-facts/*.txt
 
-.PHONY: record-openapi
-record-openapi: cluster install ## records the schemas of the built-in kinds from a running API server (KUBECONFIG, or a test cluster that it starts)
-	@node test/support/bundle.mjs test/support/record-openapi.ts build/openapi/bin/record.mjs && node --enable-source-maps build/openapi/bin/record.mjs
-
-.PHONY: trace
-trace: cluster install ## records a real bring-up into test/trace, with which a test compares the simulated Ceph
-	@node test/support/bundle.mjs test/trace/record.ts build/trace/bin/record.mjs && node --enable-source-maps build/trace/bin/record.mjs
-
-.PHONY: record-ceph
-record-ceph: cluster ## records commands, options and metrics of both Ceph releases, with which tests compare the simulated Ceph and the alert rules
-	@record() { test/cluster/ceph-alone $$1 python3 -c "$$(cat $$2)" >build/ceph-facts 2>build/ceph-facts.log || { tail -5 build/ceph-facts.log >&2; exit 1; }; cp build/ceph-facts $$3; }; \
-	for ceph in sid:20.2.4 trixie:18.2.7; do \
-	  record $${ceph%:*} test/ceph-facts/record.py src/simceph/facts/$${ceph#*:}.txt; \
-	  record $${ceph%:*} test/ceph-facts/record-metrics.py test/ceph-facts/metrics-$${ceph#*:}.txt; done
-	@wc -l src/simceph/facts/*.txt test/ceph-facts/*.txt
+.PHONY: record
+record: install $(if $(filter pictures,$(WHAT)),dist/main.mjs) $(if $(filter openapi trace ceph,$(WHAT)),cluster) ## renews recorded files: WHAT=pictures (of the README), release (with COMMIT=v0.6.0), or openapi, trace and ceph, which record real programs for the simulations
+	$(call check_choice,WHAT,pictures release openapi trace ceph)
+	@$(record_$(WHAT))

@@ -1,4 +1,4 @@
-# Everything that .ci/run has no time for: all crash plans, in shards, all mutants, all changes to degraded clusters, all single mistakes, the long end-to-end tests, the kernel, the CSI drivers, Kubernetes 1.30 and 1.37,
+# Everything that .ci/run has no time for: the longest unit tests, the newest Python, all crash plans, in shards, all mutants, all changes to degraded clusters, all single mistakes, the long end-to-end tests, the kernel, the CSI drivers, Kubernetes 1.30 and 1.37,
 # the Dockerfile, and Ceph's official images. It also audits the packages that ship.
 name: nightly
 on:
@@ -8,6 +8,22 @@ on:
 permissions:
   contents: read
 jobs:
+  unit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+      # .ci/run uses Python 3.9, as Ceph's images do today; later images will have a newer one
+      - run: micromamba create --quiet --yes --prefix "$PWD/build/newest-python" --override-channels --channel conda-forge python
+      - run: PATH="$PWD/build/newest-python/bin:$PATH" make test-all
   crash:
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -20,12 +36,12 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .node-version
-      - run: make crash-coverage SHARE=8 TURN=${{ matrix.turn }}
+      - run: make crash ARGS=--coverage SHARE=8 TURN=${{ matrix.turn }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: crash-coverage-${{ matrix.turn }}
           path: build/crash-coverage
-  # one artifact, to be unpacked into build/crash-coverage for `make crash-changed`
+  # one artifact, to be unpacked into build/crash-coverage for `make crash ARGS=--changed`
   coverage:
     needs: crash
     runs-on: ubuntu-latest
@@ -81,8 +97,8 @@ jobs:
         options: [E2E_SHARD=1/6, E2E_SHARD=2/6, E2E_SHARD=3/6, E2E_SHARD=4/6, E2E_SHARD=5/6, E2E_SHARD=6/6]
         ceph: [""]
         include:
-          - { target: e2e-csi, options: E2E_SHARD=1/2 }
-          - { target: e2e-csi, options: E2E_SHARD=2/2 }
+          - { target: e2e-group, options: GROUP=csi E2E_SHARD=1/2 }
+          - { target: e2e-group, options: GROUP=csi E2E_SHARD=2/2 }
           - { target: e2e-kernel }
           - { target: chaos }
           - { target: e2e, options: KUBERNETES=1.30 }
@@ -115,7 +131,7 @@ jobs:
           cache-dependency-path: test/cluster/kube/go.sum
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: save the official images of the CSI drivers
-        if: matrix.target == 'e2e-csi'
+        if: matrix.target == 'e2e-group'
         run: |
           node test/e2e/csi/check-images.ts >save-images.sh || sh -e save-images.sh
           rm save-images.sh

@@ -27,7 +27,7 @@ jobs:
       - id: pages
         if: github.ref == 'refs/heads/main'
         uses: actions/configure-pages@983d7736d9b0ae728b81ab479565c72886d7745b # v5.0.0
-      - run: make test-site
+      - run: make site && node --test tools/site/site.test.mjs
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}
           CHROMIUM: /usr/bin/google-chrome

@@ -27,7 +27,7 @@ export interface OptionFact {
   readonly isElsewhere: boolean;
 }
 
-/** The commands and options of one Ceph version, recorded by `make record-ceph`. */
+/** The commands and options of one Ceph version, recorded by `make record WHAT=ceph`. */
 export interface CephFacts {
   command(prefix: string): readonly ArgumentFact[] | undefined;
   option(name: string): OptionFact | undefined;

@@ -1,6 +1,6 @@
-// `make bench-memory`: what the operator's process has in memory with 5,000 Pods, Secrets and
-// ConfigMaps of others beside that with none. The operator is the real one, with one CephCluster;
-// the API server is the simulated one, over HTTPS. It prints and judges nothing.
+// `make measure WHAT=memory`: what the operator's process has in memory with 5,000 Pods, Secrets
+// and ConfigMaps of others beside that with none. The operator is the real one, with one
+// CephCluster; the API server is the simulated one, over HTTPS. It prints and judges nothing.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

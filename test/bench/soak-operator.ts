@@ -1,6 +1,6 @@
-// The process that `make soak` observes: the operator with its clients for HTTPS and `exec`, its
-// Lease, log and metrics, on a virtual clock that its parent advances. Its arguments are the
-// kubeconfig and the time.
+// The process that `make measure WHAT=soak` observes: the operator with its clients for HTTPS and
+// `exec`, its Lease, log and metrics, on a virtual clock that its parent advances. Its arguments
+// are the kubeconfig and the time.
 
 import { randomBytes } from "node:crypto";
 import { EventEmitter, getEventListeners } from "node:events";

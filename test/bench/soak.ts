@@ -1,6 +1,6 @@
-// `make soak`: 24 simulated hours, each with namespaces that come and go, a node that flaps, a
-// drain, a restart of the API server and an update. The operator has a process of its own. Fails if
-// it holds more at the end than in the beginning. The argument is the number of hours.
+// `make measure WHAT=soak`: 24 simulated hours, each with namespaces that come and go, a node that
+// flaps, a drain, a restart of the API server and an update. The operator has a process of its own.
+// Fails if it holds more at the end than in the beginning. The argument is the number of hours.
 
 import { fork } from "node:child_process";
 import { once } from "node:events";
@@ -26,7 +26,7 @@ import type { Holdings, Order } from "./soak-operator.ts";
 const hours = Number(process.argv[2] ?? 24);
 if (!Number.isInteger(hours) || hours < 2) {
   process.stderr.write(
-    `make soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`,
+    `make measure WHAT=soak: HOURS is ${process.argv[2]}; use a whole number of at least 2\n`,
   );
   process.exit(2);
 }

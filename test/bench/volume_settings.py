@@ -1,4 +1,4 @@
-"""`make bench-volumes`: what settings of pools, images and connections cost, on three real OSDs.
+"""`make measure WHAT=volumes`: what settings of pools, images and connections cost, on three real OSDs.
 
 It runs beside test/cluster/ceph-alone. It counts bytes and CPU time, because other work on the
 machine distorts durations. The variants take turns, and each figure is the median of the rounds.

@@ -92,7 +92,7 @@ async function runNamed(): Promise<number> {
 }
 
 const selections: Readonly<Record<Selection["because"], string>> = {
-  noRecording: "build/crash-coverage is missing (make crash-coverage records it)",
+  noRecording: "build/crash-coverage is missing (make crash ARGS=--coverage records it)",
   sharedChanged: "code outside functions has changed since build/crash-coverage was recorded",
   coverage:
     "they execute a function that has changed since build/crash-coverage was recorded, or their golden file has changed",

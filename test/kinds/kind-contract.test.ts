@@ -7,7 +7,7 @@ import { operatorKinds } from "../../src/operator/kinds/index.ts";
 import { createReconciler } from "../../src/operator/reconciler/create-reconciler.ts";
 import type { KindDefinition } from "../../src/operator/reconciler/kind-definition.ts";
 import { sayObjects } from "../../src/operator/text.ts";
-import { isQuick } from "../suites/quick.ts";
+import { partOf } from "../suites/parts.ts";
 import { createTestWorld, type TestWorld, type TestWorldState } from "../support/test-world.ts";
 import { createFixture, fixtureOf, kindFixtures, oneNodeSpec } from "./kind-fixtures.ts";
 
@@ -21,7 +21,7 @@ test("each fixture is of a kind that the operator reconciles", () => {
 });
 
 test("`make test` runs this file, and so takes each kind to Ready", () => {
-  expect(isQuick(relative(".", import.meta.filename))).toBe(true);
+  expect(partOf(relative(".", import.meta.filename))).toBe("quick");
 });
 
 // what each kind does, whatever it is about: a new one needs a fixture, and no test of its own for

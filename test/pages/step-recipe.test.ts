@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, expect, test } from "@jest/globals";
 import { filesOfText } from "../examples/page-files.ts";
 import { compile } from "../releases/library.ts";
-import { isQuick } from "../suites/quick.ts";
+import { partOf } from "../suites/parts.ts";
 
 // inside the repository, where its packages are found
 mkdirSync("build", { recursive: true });
@@ -43,5 +43,5 @@ test("the recipe 'Add a step' compiles, and its test passes and belongs to make 
   );
 
   expect(stdout + stderr).toContain("1 passed, 0 failed");
-  expect(isQuick(stepTest)).toBe(true);
+  expect(partOf(stepTest)).toBe("quick");
 }, 300_000);

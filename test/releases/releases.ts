@@ -16,7 +16,7 @@ export interface Release {
   readonly clusters: string;
 }
 
-/** The one list of releases, the oldest first; `make record-release` adds to it. */
+/** The one list of releases, the oldest first; `make record WHAT=release` adds to it. */
 export const releasesFile = "test/releases/releases.json";
 
 export const releases = JSON.parse(readFileSync(releasesFile, "utf8")) as readonly Release[];

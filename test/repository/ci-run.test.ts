@@ -32,7 +32,6 @@ describe(".ci/run", () => {
     cpSync(".ci/run", join(clone, ".ci/run"));
     const checkers = ["python3.9", "ruff", "mypy", "shellcheck", "actionlint", "promtool", "zsh"];
     for (const name of [...checkers, "micromamba", "apt-get"]) writeProgram(`bin/${name}`, "");
-    writeProgram("build/newest-python/bin/python3", "");
     writeProgram("test/cluster/cluster", 'echo "cluster $*" >>calls');
     writeProgram(
       "bin/make",
@@ -66,13 +65,12 @@ describe(".ci/run", () => {
     const { status, calls, sum } = run("");
     const crash = "make crash SHARE=360 TURN=commit";
 
-    expect({ status, sum }).toEqual({ status: 0, sum: "12 passed, 0 failed" });
+    expect({ status, sum }).toEqual({ status: 0, sum: "10 passed, 0 failed" });
     // the crash plans run at the same time as the end-to-end tests
-    expect(calls.slice(5, 7)).toContain(crash);
+    expect(calls.slice(4, 6)).toContain(crash);
     expect(calls.filter((call) => call !== crash)).toEqual([
       "make test",
       "make test-rest",
-      "make test-python",
       "make mutants SHARE=80 TURN=commit",
       "make --silent build/crash.mjs build/properties.mjs",
       "make e2e",
@@ -81,26 +79,25 @@ describe(".ci/run", () => {
     ]);
   });
 
-  test.each(["test", "test-rest", "test-python", "mutants", "crash", "e2e"])(
+  test.each(["test", "test-rest", "mutants", "crash", "e2e"])(
     "fails if make %s fails or ends without a result, and runs the rest",
     (target) => {
-      expect(run("", { FAILS: target })).toMatchObject({ status: 1, sum: "11 passed, 3 failed" });
-      expect(run("", { DIES: target })).toMatchObject({ status: 1, sum: "10 passed, 1 failed" });
+      expect(run("", { FAILS: target })).toMatchObject({ status: 1, sum: "9 passed, 3 failed" });
+      expect(run("", { DIES: target })).toMatchObject({ status: 1, sum: "8 passed, 1 failed" });
     },
   );
 
   test("gives the time and the counts of each target before the sum", () => {
     const { lines } = run("", { FAILS: "e2e", DIES: "crash" });
 
-    expect(lines.slice(-8).map((line) => line.replace(/\d+ min \d+ s/, "TIME"))).toEqual([
+    expect(lines.slice(-7).map((line) => line.replace(/\d+ min \d+ s/, "TIME"))).toEqual([
       "make test took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
       "make test-rest took TIME: 2 passed, 0 failed, 5 skipped, exit code 0",
-      "make test-python took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
       "make mutants took TIME: 2 passed, 0 failed, 0 skipped, exit code 0",
       "make e2e took TIME: 1 passed, 3 failed, 0 skipped, exit code 2",
       "make crash took TIME: 0 passed, 1 failed, 0 skipped, exit code 2",
       "the whole run took TIME",
-      "9 passed, 4 failed",
+      "7 passed, 4 failed",
     ]);
   });
 

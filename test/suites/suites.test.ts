@@ -1,70 +1,48 @@
-import { existsSync, globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { expect, test } from "@jest/globals";
-import { quickPaths, slowSteps } from "./quick.ts";
-import { filesOfSuite, needsOwnContext } from "./suites.ts";
+import { type Part, partOf, readList } from "./parts.ts";
+import { filesOfSuite } from "./suites.ts";
 
-type Part = "quick" | "rest" | "all";
-
-const filter = createRequire(import.meta.url)("../support/suite-filter.cjs") as (
+const filter = createRequire(import.meta.url)("./filter.cjs") as (
   paths: readonly string[],
-  part: Part,
+  part: Part | "",
 ) => { filtered: string[] };
 
-const absolute = (file: string) => resolve(file);
-const files = globSync("{src,test}/**/*.test.ts").map(absolute).sort();
+const files = globSync("{src,test}/**/*.test.ts", { exclude: ["test/e2e/**"] }).sort();
 
 /** The test files that run in a part, alone or in one of the suites with these names. */
-function filesRunIn(part: Part, names = "*"): string[] {
-  const suites = globSync(`test/suites/${names}.suite.ts`).map(absolute);
-  const { filtered } = filter([...files, ...suites], part);
-  const run = filtered.flatMap((file) => (suites.includes(file) ? filesOfSuite(file) : file));
-  return run.map(absolute).sort();
+function filesRunIn(part: Part | "", names = "*"): string[] {
+  const suites = globSync(`test/suites/${names}.suite.ts`);
+  const given = [...files, ...suites].map((file) => resolve(file));
+  return filter(given, part)
+    .filtered.map((file) => relative(".", file))
+    .flatMap((file) => (suites.includes(file) ? filesOfSuite(file, part) : file))
+    .sort();
 }
 
 test.each([
   ["all suites", "*"],
   ["one suite", "cluster"],
 ])("with %s, each test file runs exactly once", (_, names) => {
-  const suites = globSync(`test/suites/${names}.suite.ts`).map(absolute);
-
-  expect(filesRunIn("all", names)).toEqual(files);
-  expect(filter([...files, ...suites], "all").filtered.length).toBeLessThan(files.length);
+  expect(filesRunIn("", names)).toEqual(files);
 });
 
-test("the quick part and the rest together run each test file exactly once", () => {
-  expect([...filesRunIn("quick"), ...filesRunIn("rest")].sort()).toEqual(files);
+test("the three parts together run each test file exactly once", () => {
+  const all = [...filesRunIn("quick"), ...filesRunIn("slow"), ...filesRunIn("nightly")];
+
+  expect(all.sort()).toEqual(files);
 });
 
-test("the quick part has the tests of each library that the package exports", () => {
-  const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object };
-  const ofLibraries = globSync(
-    Object.keys(exports).map((name) => `src/library/${name}/**/*.test.ts`),
-  );
-
-  expect(ofLibraries).not.toEqual([]);
-  expect(filesRunIn("quick")).toEqual(expect.arrayContaining(ofLibraries.map(absolute)));
+test.each(["slow", "nightly", "isolated"] as const)("each file in %s.txt exists", (name) => {
+  expect(readList(name).filter((file) => !files.includes(file))).toEqual([]);
 });
 
-test("each listed path exists", () => {
-  expect([...quickPaths, ...slowSteps].filter((path) => !existsSync(path))).toEqual([]);
-});
+test("each topic of the cluster, each kind and each command has a quick test, if it has any", () => {
+  const subjectOf = (file: string) =>
+    /^src\/(?:operator\/cluster|operator\/kinds|cli\/commands)\/[^/]+\//.exec(file) ?? [];
+  const withQuickTest = files.filter((file) => partOf(file) === "quick").flatMap(subjectOf);
 
-test.each([
-  ["  jest.useFakeTimers();", true],
-  ['  jest\n    .spyOn(Date, "now")', true],
-  ["  globalThis.fetch = refuse;", true],
-  ['  process.env["TZ"] = "UTC";', true],
-  ["  expect(screen).toMatchInlineSnapshot();", true],
-  ["const crds = await loadCrds();", true],
-  ["const { text } = (\n  await build()\n).output;", true],
-  ["async function settle(\n  world: World,\n) {\n  await world.settle();\n}", false],
-  ["await prepare();", true],
-  ['import { test } from "@jest/globals";', false],
-  ["  await world.settle();", false],
-  ["const phase = async () => (await world.cluster()).status;", false],
-  ["  const env = { ...process.env, TZ };", false],
-])("a file with %j needs its own context: %s", (code, expected) => {
-  expect(needsOwnContext(`// a test\n${code}\n`)).toBe(expected);
+  expect(new Set(withQuickTest)).toEqual(new Set(files.flatMap(subjectOf)));
 });

@@ -1,59 +1,32 @@
 // jest loads all modules again for each test file, and V8 then compiles and optimizes them again.
-// So `make test-all` runs most files in suites, whose files share their modules. That is safe
-// because the product's modules have no state (test/lint/module-state.ts). The quick files stay out
-// of the suites, so that `make test` can spread them over all cores.
-import { globSync, readFileSync } from "node:fs";
+// That takes longer than the tests of most files. So make runs the files in a few suites, whose
+// files share their modules. That is safe because the product's modules have no state
+// (test/lint/module-state.ts).
+import { globSync } from "node:fs";
 import { basename } from "node:path";
-import { isQuick } from "./quick.ts";
+import { isInPart, readList } from "./parts.ts";
 
 /** The folders of each `NAME.suite.ts`. A file belongs to the first suite that has its folder. */
 const foldersBySuite: Readonly<Record<string, readonly string[]>> = {
-  osds: ["src/operator/cluster/osd"],
   cluster: ["src/operator/cluster"],
-  kinds: ["src/operator/kinds", "test/kinds"],
+  operator: ["src/operator", "src/simceph", "test/builders", "test/kinds"],
   commands: ["src/cli"],
-  faults: ["test/why-not", "test/crash", "test/marks"],
-  layers: [
-    "src/operator/api",
-    "src/operator/capacity",
-    "src/operator/ceph",
-    "src/operator/csi",
-    "src/operator/daemons",
-    "src/library/examples",
-    "src/operator/pools",
-    "src/operator/reconciler",
-    "src/operator/rgw",
-    "src/simceph",
-  ],
+  library: ["src/library", "test/contract", "test/crashtest", "test/examples"],
+  others: ["test"],
 };
 
-const signsOfOwnContext: readonly RegExp[] = [
-  // mocks, fake timers and globals would outlive the file
-  /\bjest\s*\.\w+/,
-  /\bglobalThis\b/,
-  /\bprocess\.env\S* = /,
-  // jest keeps snapshots by the file that it runs
-  /\.to\w+Snapshot\(/,
-  // `describe` cannot wait for a module with `await` at its top level. In formatted code, that is
-  // a statement that begins at the margin, and has `await` before any `async`.
-  /^(?=\w)(?:(?!\basync\b|\n\w).)*\bawait /ms,
-];
-
-/** Whether a test file with this code must stay out of the suites. */
-export const needsOwnContext = (code: string): boolean =>
-  signsOfOwnContext.some((sign) => sign.test(code));
+const isolatedFiles: ReadonlySet<string> = new Set(readList("isolated"));
 
 const suiteOf = (file: string): string | undefined =>
   Object.entries(foldersBySuite).find(([, folders]) =>
     folders.some((folder) => file.startsWith(`${folder}/`)),
   )?.[0];
 
-/** The test files that a `NAME.suite.ts` runs, sorted, by their paths in the repository. */
-export function filesOfSuite(suiteFile: string): string[] {
+/** The test files that a `NAME.suite.ts` runs in a part, sorted, by their paths in the repository. */
+export function filesOfSuite(suiteFile: string, part: string | undefined): string[] {
   const suite = basename(suiteFile, ".suite.ts");
   return (foldersBySuite[suite] ?? [])
-    .flatMap((folder) => globSync(`${folder}/**/*.test.ts`))
-    .filter((file) => suiteOf(file) === suite && !isQuick(file))
-    .filter((file) => !needsOwnContext(readFileSync(file, "utf8")))
+    .flatMap((folder) => globSync(`${folder}/**/*.test.ts`, { exclude: ["test/e2e/**"] }))
+    .filter((file) => suiteOf(file) === suite && isInPart(file, part) && !isolatedFiles.has(file))
     .sort();
 }

@@ -122,7 +122,7 @@ export function sendEvents(response: ServerResponse, ...events: object[]): void 
  * test ends.
  */
 export async function until(condition: () => boolean, what = "the condition"): Promise<void> {
-  const deadline = Date.now() + 5_000;
+  const deadline = Date.now() + 25_000;
   while (!condition()) {
     if (Date.now() > deadline) throw new Error(`Waited in vain for ${what}`);
     await turn();

@@ -1,15 +1,12 @@
-// Begins with the files that take long although they are small: without the times of an earlier
-// run, jest begins with the largest files.
+// Begins with the suites, which take longest although their files are small: without the times of an
+// earlier run, jest begins with the largest files.
 const { default: Sequencer } = require("@jest/test-sequencer");
 
-const takesLong = /\.suite\.ts$|\/test\/(?:why-not\/|isolation\.)/;
+const isSuite = ({ path }) => path.endsWith(".suite.ts");
 
-module.exports = class SlowFirst extends Sequencer {
+module.exports = class SuitesFirst extends Sequencer {
   sort(tests) {
     const sorted = super.sort(tests);
-    return [
-      ...sorted.filter(({ path }) => takesLong.test(path)),
-      ...sorted.filter(({ path }) => !takesLong.test(path)),
-    ];
+    return [...sorted.filter(isSuite), ...sorted.filter((test) => !isSuite(test))];
   }
 };

@@ -1,5 +1,5 @@
-// `make trace`: brings a real Ceph cluster up on the test cluster, and writes down what operator,
-// Kubernetes and Ceph said to each other.
+// `make record WHAT=trace`: brings a real Ceph cluster up on the test cluster, and writes down what
+// operator, Kubernetes and Ceph said to each other.
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { Registry } from "prom-client";

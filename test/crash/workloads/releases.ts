@@ -64,7 +64,7 @@ export function updateFrom({ commit, clusters }: Release, name: ClusterName): Wo
 
 /**
  * The cluster with most to change, of each release, and the one whose S3 users and accounts get
- * their marks. `test/releases/clusters.test.ts` runs all recorded clusters without a fault.
+ * their marks. `test/releases/test-clusters.ts` runs all recorded clusters without a fault.
  */
 export const releaseWorkloads: readonly Workload[] = releases.flatMap((release) => [
   updateFrom(release, "host-network"),

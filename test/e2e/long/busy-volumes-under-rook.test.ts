@@ -1,5 +1,5 @@
-// `make e2e-rook ROOK=folder T=busy-volumes`: `jackdaw volumes --io` in a cluster that the real
-// operator of Rook runs. The clients are in the toolbox, so it needs no drivers.
+// `make e2e-group GROUP=rook ROOK=folder T=busy-volumes`: `jackdaw volumes --io` in a cluster that
+// the real operator of Rook runs. The clients are in the toolbox, so it needs no drivers.
 
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import type { Load } from "../../../src/cli/commands/volumes/decide-load.ts";

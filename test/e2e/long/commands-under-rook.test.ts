@@ -1,5 +1,5 @@
-// `make e2e-rook ROOK=folder T=commands`: docs/rook/with-rook.md with the single program, on a cluster
-// that the real operator of Rook runs.
+// `make e2e-group GROUP=rook ROOK=folder T=commands`: docs/rook/with-rook.md with the single
+// program, on a cluster that the real operator of Rook runs.
 
 import { basename } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";

@@ -1,5 +1,5 @@
-// `make e2e-rook ROOK=folder T=probe`: the single program on three nodes that the real operator of
-// Rook runs, on the Pod network.
+// `make e2e-group GROUP=rook ROOK=folder T=probe`: the single program on three nodes that the real
+// operator of Rook runs, on the Pod network.
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";

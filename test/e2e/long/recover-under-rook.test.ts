@@ -1,5 +1,5 @@
-// `make e2e-rook ROOK=folder`: `jackdaw recover` under the real operator of Rook, which then has to
-// carry on.
+// `make e2e-group GROUP=rook ROOK=folder`: `jackdaw recover` under the real operator of Rook, which
+// then has to carry on.
 
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Deployment } from "../../../src/library/kube/kinds.ts";

@@ -1,5 +1,5 @@
-// `make e2e-rook ROOK=folder T=slow-disk`: a throttled disk in a cluster that the real operator of
-// Rook runs.
+// `make e2e-group GROUP=rook ROOK=folder T=slow-disk`: a throttled disk in a cluster that the real
+// operator of Rook runs.
 
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { deployToolbox } from "../support/ceph-cluster.ts";

@@ -1,5 +1,5 @@
-// `make e2e-argo ARGO_CD=folder`: the charts under the real Argo CD, with an API server that has no
-// nodes.
+// `make e2e-group GROUP=argo ARGO_CD=folder`: the charts under the real Argo CD, with an API server
+// that has no nodes.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

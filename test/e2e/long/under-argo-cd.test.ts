@@ -1,5 +1,5 @@
-// `make e2e-argo ARGO_CD=folder`: the Applications of docs/install/gitops.md under the real Argo CD, while
-// a Pod writes to its volumes.
+// `make e2e-group GROUP=argo ARGO_CD=folder`: the Applications of docs/install/gitops.md under the
+// real Argo CD, while a Pod writes to its volumes.
 
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { ArgoCd } from "../support/argo-cd.ts";

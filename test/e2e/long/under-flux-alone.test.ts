@@ -1,5 +1,5 @@
-// `make e2e-flux FLUX=folder ROOK=folder`: the charts under the real Flux, with an API server that
-// has no nodes. These tests also show what happens without the documented settings.
+// `make e2e-group GROUP=flux FLUX=folder ROOK=folder`: the charts under the real Flux, with an API
+// server that has no nodes. These tests also show what happens without the documented settings.
 
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import { eventually } from "../support/eventually.ts";

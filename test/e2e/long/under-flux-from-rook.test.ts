@@ -1,4 +1,5 @@
-// `make e2e-flux FLUX=folder ROOK=folder`: docs/rook/move-with-flux.md, from the real Rook and back.
+// `make e2e-group GROUP=flux FLUX=folder ROOK=folder`: docs/rook/move-with-flux.md, from the real
+// Rook and back.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";

@@ -1,5 +1,6 @@
-// `make e2e-flux FLUX=folder ROOK=folder`: the objects of docs/install/gitops.md under the real Flux, on
-// three nodes. A patch gives both releases rollbacks, retries and the correction of drift.
+// `make e2e-group GROUP=flux FLUX=folder ROOK=folder`: the objects of docs/install/gitops.md under
+// the real Flux, on three nodes. A patch gives both releases rollbacks, retries and the correction
+// of drift.
 
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "@jest/globals";

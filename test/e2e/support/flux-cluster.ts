@@ -6,7 +6,7 @@ import { testCluster } from "./test-cluster.ts";
 /** Flux waits for the Deployments of the operator's release, so ceph-csi-operator must run. */
 const csiOperator = csiImages.archives.find((file) => file.includes("/ceph-csi-operator-")) ?? "";
 if (!existsSync(csiOperator))
-  throw new Error(`${csiOperator} is missing; give CSI_IMAGES as for make e2e-csi`);
+  throw new Error(`${csiOperator} is missing; give CSI_IMAGES as for make e2e-group GROUP=csi`);
 
 /**
  * Starts Kubernetes with a disk on each node, and with the images of the operator's release. Gives

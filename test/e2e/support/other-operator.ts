@@ -33,7 +33,7 @@ export function operatorIn(folder: string): OtherOperator | undefined {
     : { name: basename(resolve(folder)), images, manifests };
 }
 
-/** The operator in the folder of `make e2e-rook ROOK=…`. Throws if there is none. */
+/** The operator in the folder of `make e2e-group GROUP=rook ROOK=…`. Throws if there is none. */
 export function givenRook(): OtherOperator {
   const folder = process.env["ROOK"] ?? "";
   const rook = folder === "" ? undefined : operatorIn(resolve(top, folder));

@@ -1,3 +1,5 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import type { ClientRequest } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import {
   plainCredentials,
@@ -172,14 +174,25 @@ describe("reading", () => {
 
 describe("trying again", () => {
   test("A silent connection is given up after the client's patience, and the next request opens another one", async () => {
-    // the second request has the same patience, also on a busy machine
-    const kube = kubeOf({ patienceMs: 2000 });
+    const kube = kubeOf({ patienceMs: 600_000 });
+    const requests: ClientRequest[] = [];
+    const note = (message: unknown) =>
+      void requests.push((message as { request: ClientRequest }).request);
+    subscribe("http.client.request.start", note);
     api.once(() => {});
-    expect(await failure(kube.mergePatch(Pod, web, {}))).toMatchObject({
-      code: "unreachable",
-      message: expect.stringContaining("no data for 2 s"),
-    });
+    const failed = failure(kube.mergePatch(Pod, web, {}));
+    await until(() => api.requests.length === 1, "the request");
+    unsubscribe("http.client.request.start", note);
 
+    // the socket's timer runs in real time, so the test ends it
+    const socket = requests[0]?.socket;
+    expect(socket?.timeout).toBe(600_000);
+    socket?.emit("timeout");
+
+    expect(await failed).toMatchObject({
+      code: "unreachable",
+      message: expect.stringContaining("no data for 600 s"),
+    });
     api.once((_request, response) => sendJson(response, pod()));
     await kube.mergePatch(Pod, web, {});
     expect(api.connections.opened).toBe(2);

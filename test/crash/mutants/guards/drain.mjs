@@ -207,7 +207,7 @@ export const mutants = [
     file: "src/operator/cluster/osd/build.ts",
     find: "...unconfinedSecurity, ",
     put: "",
-    test: "test/releases/clusters.test.ts",
+    test: "test/releases/clusters-between.test.ts",
     named: "e7e7b783 pod-network",
   },
   {

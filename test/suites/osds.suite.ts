@@ -1,3 +1,0 @@
-import { describeSuite } from "./describe-suite.ts";
-
-describeSuite(import.meta.filename);

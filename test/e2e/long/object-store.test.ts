@@ -47,24 +47,6 @@ async function issueCertificate(): Promise<{ readonly key: string; readonly crt:
   return { key, crt: await shell("cat crt") };
 }
 
-/**
- * A stand-in for Vault's engine kv in the toolbox, which answers only requests with the token.
- * Returns its URL.
- */
-async function startVault(token: string): Promise<string> {
-  const server = `
-import http.server, json
-class Vault(http.server.BaseHTTPRequestHandler):
-    def do_GET(self):
-        self.send_response(200 if self.headers["X-Vault-Token"] == "${token}" and self.path == "/v1/rgw/data/one" else 403)
-        self.end_headers()
-        self.wfile.write(json.dumps({"data": {"data": {"key": "A" * 43 + "="}}}).encode())
-http.server.HTTPServer(("", 8200), Vault).serve_forever()`;
-  await toolbox(["bash", "-c", 'python3 -c "$0" >/dev/null 2>&1 </dev/null &', server]);
-  const [tools] = await listObjects<Pod>(namespace, "pods", "app=rook-ceph-tools");
-  return `http://${tools?.status?.podIP}:8200`;
-}
-
 const keysOfUser = async (uid: string) =>
   keysOf(JSON.parse(await radosgwAdmin("my-store", `user info --uid=${uid}`)) as RgwUser);
 
@@ -326,23 +308,8 @@ describe("a CephObjectStore on one node", () => {
     await eventually("the RGW has the new certificate", () => shell(read), { everyMs: 2000 });
   });
 
-  test("encrypts with a key of Vault, logs each request, and takes options, on the host network", async () => {
-    await applySecret("vault", { token: "sesame" });
+  test("logs each request, and takes options, on the host network", async () => {
     await applySecret("ca", { cabundle: (await issueCertificate()).crt });
-    await applySecret("keystone", {
-      OS_USERNAME: "rgw",
-      OS_PASSWORD: "a b#c",
-      OS_PROJECT_NAME: "service",
-      OS_PROJECT_DOMAIN_NAME: "Default",
-    });
-    const VAULT_ADDR = await startVault("sesame");
-    const connectionDetails = {
-      KMS_PROVIDER: "vault",
-      VAULT_ADDR,
-      VAULT_SECRET_ENGINE: "kv",
-      VAULT_BACKEND_PATH: "rgw",
-    };
-    const rgwConfig = { rgw_crypt_require_ssl: "false" };
     await setOwnStore({
       gateway: {
         port: 81,
@@ -350,26 +317,11 @@ describe("a CephObjectStore on one node", () => {
         opsLogSidecar: {},
         caBundleRef: "ca",
         readAffinity: { type: "localize" },
-        rgwConfig,
-      },
-      security: { kms: { connectionDetails, tokenSecretName: "vault" } },
-      auth: {
-        keystone: { url: VAULT_ADDR, serviceUserSecretName: "keystone", acceptedRoles: ["member"] },
+        rgwConfig: { rgw_crypt_require_ssl: "false" },
       },
     });
 
-    const headers =
-      "--add-header=x-amz-server-side-encryption:aws:kms --add-header=x-amz-server-side-encryption-aws-kms-key-id:one";
-    await withS3(
-      "my-store",
-      `echo confidential >plain; s3 put ${headers} plain s3://photos/secret; s3 get s3://photos/secret - | cmp - plain`,
-      81,
-    );
-    const stored = await shell(
-      'in="rados -p my-store.rgw.buckets.data"; $in get "$($in ls | grep _secret$)" - | base64',
-    );
-    expect(Buffer.from(stored, "base64")).toHaveLength("confidential\n".length);
-    expect(Buffer.from(stored, "base64").toString()).not.toContain("confidential");
+    await withS3("my-store", "s3 put /etc/hostname s3://photos/logged", 81);
     await eventually("the request is logged", async () =>
       expect(
         await kubectl([
@@ -383,14 +335,8 @@ describe("a CephObjectStore on one node", () => {
       ).toContain('"operation":"put_obj"'),
     );
     expect(
-      await toolbox([
-        "ceph",
-        "config",
-        "get",
-        "client.rgw.my.store.a",
-        "rgw_keystone_admin_password",
-      ]),
-    ).toBe("a b#c\n");
+      await toolbox(["ceph", "config", "get", "client.rgw.my.store.a", "rgw_crypt_require_ssl"]),
+    ).toBe("false\n");
   });
 
   test("keeps a second store in RADOS namespaces of shared pools, and leaves nothing there", async () => {

@@ -51,7 +51,7 @@ import {
   protocolOptionsOf,
   type ServedZone,
 } from "./flags.ts";
-import { hashOf, vaultFilesOf } from "./inputs.ts";
+import { hashOf, keystonePassword, vaultFilesOf } from "./inputs.ts";
 import opsLogScript from "./ops-log.sh";
 import type { StoreReason } from "./reasons.ts";
 import type { Replacement } from "./replacement.ts";
@@ -317,6 +317,11 @@ function volumesOf(
     },
     ...secret("rook-ceph-rgw-cert", tlsSecretOf(store), "/etc/ceph/private"),
     ...secret("ca-bundle", caBundleRef, "/etc/ceph/rgw-ca-bundle"),
+    ...secret(
+      "keystone",
+      store.spec.auth?.keystone?.serviceUserSecretName,
+      keystonePassword.folder,
+    ),
     ...vaults,
     ...(vaults.length > 0
       ? [{ volume: { name: "vault", emptyDir: { medium: "Memory" } }, mountPath: "/etc/vault/rgw" }]

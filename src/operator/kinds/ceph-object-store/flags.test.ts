@@ -93,6 +93,18 @@ describe("the options of RGWs", () => {
     });
   });
 
+  test("let the store's own users in without asking Keystone", () => {
+    expect(flagsOf(full, zone, 20)["default_rgw_s3_auth_order"]).toBe("sts,local,external");
+    expect(flagsOf(storeOf({}), zone, 20)).not.toHaveProperty("default_rgw_s3_auth_order");
+  });
+
+  test("take the keys of the engine kv from Vault's usual path, as OSDs do", () => {
+    const kms = { connectionDetails: vault({ VAULT_SECRET_ENGINE: "kv" }) };
+    expect(flagsOf(storeOf({ security: { kms } }), zone, 20)["rgw_crypt_vault_prefix"]).toBe(
+      "/v1/secret/data",
+    );
+  });
+
   test.each<[CephObjectStore["spec"], boolean, string]>([
     [{ gateway: { port: 80, securePort: 443 } }, false, "beast port=8080"],
     [

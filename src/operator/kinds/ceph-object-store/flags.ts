@@ -10,7 +10,7 @@ import { isTrue } from "../../api/shared/is-true.ts";
 import { optionName } from "../../ceph/commands/config.ts";
 import type { RgwSite } from "../../ceph/commands/rgw.ts";
 import { visible } from "../../ceph/quote.ts";
-import { vaultFilesOf } from "./inputs.ts";
+import { keystonePassword, vaultFilesOf } from "./inputs.ts";
 
 type Options = Readonly<Record<string, string | undefined>>;
 
@@ -85,6 +85,10 @@ export function flagsOf(
       Object.entries(defaultOptionsOf(store)).map(([name, value]) => [`default_${name}`, value]),
     ),
     default_rgw_graceful_stop: major >= 20 ? "true" : undefined,
+    // Ceph asks Keystone first, so each user of the store itself would wait for Keystone's answer
+    default_rgw_s3_auth_order: store.spec.protocols?.s3?.authUseKeystone
+      ? "sts,local,external"
+      : undefined,
     rgw_realm: site.realm,
     rgw_zonegroup: site.zonegroup,
     rgw_zone: site.zone,
@@ -93,6 +97,9 @@ export function flagsOf(
     rgw_enable_ops_log: opsLogSidecar ? "true" : undefined,
     rgw_ops_log_file_path: opsLogSidecar ? opsLogFile : undefined,
     rados_replica_read_policy: major >= 20 ? readAffinity?.type : undefined,
+    rgw_keystone_admin_password_path: store.spec.auth?.keystone
+      ? posix.join(keystonePassword.folder, keystonePassword.key)
+      : undefined,
     ...Object.fromEntries(vaultsOf(store).flatMap((vault) => Object.entries(vaultOptions(vault)))),
     ...normalized(rgwCommandFlags),
   });
@@ -213,7 +220,7 @@ function vaultOptions(vault: Vault): Options {
     // Rook ignores VAULT_BACKEND_PATH for transit, and existing objects need the same keys
     prefix:
       engine === "kv"
-        ? posix.join("/v1", details["VAULT_BACKEND_PATH"] ?? "", "data")
+        ? posix.join("/v1", details["VAULT_BACKEND_PATH"] || "secret", "data")
         : transitPrefix,
     namespace: details["VAULT_NAMESPACE"],
     verify_ssl: isTrue(details["VAULT_SKIP_VERIFY"]) ? "false" : undefined,

@@ -11,8 +11,8 @@ export interface SecretInputs {
   /** Ceph options with values from Secrets. */
   readonly options: Readonly<Record<string, string>>;
   /**
-   * Changes with the files that an RGW reads only when it starts: certificates and tokens. Empty
-   * without any.
+   * Changes with what an RGW reads only when it starts: certificates, tokens and its credentials for
+   * Keystone. Empty without any.
    */
   readonly filesHash: string;
 }
@@ -40,10 +40,15 @@ export function vaultFilesOf({ use, details, tokenSecret }: Vault) {
   ].flatMap(({ secret, ...rest }) => (secret ? [{ secret, ...rest }] : []));
 }
 
-/** The Ceph options for each variable in the Secret of Keystone's service user. */
+/**
+ * The RGWs read the password of Keystone's service user from a file, because Ceph would replace
+ * words such as `$name` in the value of an option.
+ */
+export const keystonePassword = { folder: "/etc/ceph/keystone", key: "OS_PASSWORD" } as const;
+
+/** The Ceph options for the other variables in the Secret of Keystone's service user. */
 const keystoneOptions = {
   OS_USERNAME: "rgw_keystone_admin_user",
-  OS_PASSWORD: "rgw_keystone_admin_password",
   OS_PROJECT_NAME: "rgw_keystone_admin_project",
   OS_PROJECT_DOMAIN_NAME: "rgw_keystone_admin_domain",
 } as const;
@@ -87,7 +92,12 @@ export async function readSecrets(
   if (keystone.name !== undefined) {
     for (const [key, option] of Object.entries(keystoneOptions))
       options[option] = (await secrets.text({ ...keystone, key })).trimEnd();
-    const lacks = keystoneLack(await secrets.get(keystone));
+    const password = await secrets.text({ ...keystone, key: keystonePassword.key });
+    const found = await secrets.get(keystone);
+    // More people can read the Pods than the Secret. With the UID, their hash does not help to guess
+    // the password.
+    files.push(found?.metadata.uid, password, ...Object.values(options));
+    const lacks = keystoneLack(found);
     if (lacks !== undefined) secrets.refuse(keystone, `needs ${lacks}`);
   }
   for (const [option, ref] of Object.entries(rgwConfigFromSecret ?? {})) {

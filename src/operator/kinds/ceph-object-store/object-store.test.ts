@@ -481,6 +481,46 @@ describe("the settings of a CephObjectStore", () => {
     );
   });
 
+  describe("for Keystone", () => {
+    const credentials = {
+      OS_USERNAME: "rgw",
+      OS_PASSWORD: "pass$name",
+      OS_PROJECT_NAME: "service",
+      OS_PROJECT_DOMAIN_NAME: "Default",
+    };
+
+    async function sceneWithKeystone() {
+      const made = await scene();
+      await made.setSecret("user", credentials);
+      const keystone = { url: "http://a", serviceUserSecretName: "user", acceptedRoles: ["a"] };
+      await made.change({ auth: { keystone } });
+      return made;
+    }
+
+    test("give the RGWs the password as a file, in which Ceph replaces no $name", async () => {
+      const { options, template } = await sceneWithKeystone();
+      const { containers: [rgw] = [], volumes } = (await template())?.spec ?? {};
+      const volume = volumes?.find(({ secret }) => secret?.secretName === "user");
+      const mount = rgw?.volumeMounts?.find(({ name }) => name === volume?.name);
+
+      expect(rgw?.args).toContain(
+        `--rgw-keystone-admin-password-path=${mount?.mountPath}/OS_PASSWORD`,
+      );
+      expect(await options()).toContain("rgw_keystone_admin_user=rgw");
+      expect((await options()).join()).not.toContain("pass$name");
+    });
+
+    test.each(["OS_PASSWORD", "OS_USERNAME"])("restart the RGWs for a new %s", async (variable) => {
+      const { ready, template, setSecret } = await sceneWithKeystone();
+      const before = await template();
+
+      await setSecret("user", { ...credentials, [variable]: "another" });
+
+      expect(await template()).not.toEqual(before);
+      expect((await ready())?.status).toBe("True");
+    });
+  });
+
   test("for Keystone that were set by hand stay, but Rook's value does not override disableMultisiteSyncTraffic", async () => {
     const { world, ready, change, options } = await scene();
     const before = {

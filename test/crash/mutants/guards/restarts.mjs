@@ -147,7 +147,12 @@ export const mutants = [
       "|| refusesReplicaSet(why, seen)",
       "",
     ],
-    ["restart-trusts-unread-quotas", "without the right", "quotas === undefined", "false"],
+    [
+      "restart-trusts-unread-quotas",
+      "missing permission for resourcequotas",
+      "list(ResourceQuota, { namespace: seen.context.namespace })",
+      "list(ResourceQuota, { namespace: seen.context.namespace }).catch(() => [])",
+    ],
     ["restart-before-a-new-quota", "waits for the status", "...waiting,", ""],
     ["restart-despite-an-unknown-use", "whose use is unknown", "|status unknown for quota", ""],
   ]),

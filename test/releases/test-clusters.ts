@@ -68,108 +68,106 @@ async function runOperator(world: CrashWorld): Promise<void> {
 }
 
 function testRemovals(text: string): void {
-    test("goes with its objects, also if they are deleted before the new operator starts; what is retained or made by hand stays", async () => {
-      const world = await open(text, "buckets");
-      const kinds = world.sim.store
-        .resources()
-        .filter(({ kind }) => /^(ObjectBucketClaim|CephObjectStore.+|CephBucket.+)$/.test(kind));
-      for (const kind of kinds)
-        for (const object of world.user.list(kind)) world.user.remove(kind, object);
+  test("goes with its objects, also if they are deleted before the new operator starts; what is retained or made by hand stays", async () => {
+    const world = await open(text, "buckets");
+    const kinds = world.sim.store
+      .resources()
+      .filter(({ kind }) => /^(ObjectBucketClaim|CephObjectStore.+|CephBucket.+)$/.test(kind));
+    for (const kind of kinds)
+      for (const object of world.user.list(kind)) world.user.remove(kind, object);
 
-      await runOperator(world);
-      // a bucket with objects outlives its claim by an hour
-      expect([...storeOf(world).buckets.keys()]).toContain("photos");
-      await world.clock.advance(3_600_000);
-      await runOperator(world);
+    await runOperator(world);
+    // a bucket with objects outlives its claim by an hour
+    expect([...storeOf(world).buckets.keys()]).toContain("photos");
+    await world.clock.advance(3_600_000);
+    await runOperator(world);
 
-      const { users, buckets, accounts, topics } = storeOf(world);
-      expect(kinds.flatMap((kind) => world.user.list(kind))).toEqual([]);
-      expect([...buckets.keys()].sort()).toEqual(["archive", "by-hand"]);
-      expect([...users.keys()].sort()).toEqual([
-        "by-hand",
-        buckets.get("archive")?.owner,
-        "rgw-admin-ops-user",
-      ]);
-      expect([...accounts.keys(), ...topics.keys()]).toEqual([]);
-    });
+    const { users, buckets, accounts, topics } = storeOf(world);
+    expect(kinds.flatMap((kind) => world.user.list(kind))).toEqual([]);
+    expect([...buckets.keys()].sort()).toEqual(["archive", "by-hand"]);
+    expect([...users.keys()].sort()).toEqual([
+      "by-hand",
+      buckets.get("archive")?.owner,
+      "rgw-admin-ops-user",
+    ]);
+    expect([...accounts.keys(), ...topics.keys()]).toEqual([]);
+  });
 
-    test("is no longer mirrored once its spec says so", async () => {
-      const world = await open(text, "mirroring");
-      const stopMirroring = (
-        kind: Kind<KubeObject & { spec: { mirroring?: unknown } }>,
-        name: string,
-      ) =>
-        editObject(
-          world,
-          kind,
-          name,
-          ({ spec: { mirroring: _mirroring, ...spec }, ...object }) => ({ ...object, spec }),
-        );
-      const mirrored = () => {
-        const { objects = [], fsMap } = world.sim.ceph.state() ?? {};
-        const keys = [...objects].flatMap(([, inPool]) =>
-          [...inPool].flatMap(([name, each]) => (name.includes("mirror") ? each : [])),
-        );
-        const modesAndPeers = keys.filter((key) => !key.startsWith("remote_namespace"));
-        return {
-          keys: modesAndPeers,
-          peers: Object.keys(fsMap?.filesystems.get("myfs")?.peers ?? {}),
-        };
+  test("is no longer mirrored once its spec says so", async () => {
+    const world = await open(text, "mirroring");
+    const stopMirroring = (
+      kind: Kind<KubeObject & { spec: { mirroring?: unknown } }>,
+      name: string,
+    ) =>
+      editObject(world, kind, name, ({ spec: { mirroring: _mirroring, ...spec }, ...object }) => ({
+        ...object,
+        spec,
+      }));
+    const mirrored = () => {
+      const { objects = [], fsMap } = world.sim.ceph.state() ?? {};
+      const keys = [...objects].flatMap(([, inPool]) =>
+        [...inPool].flatMap(([name, each]) => (name.includes("mirror") ? each : [])),
+      );
+      const modesAndPeers = keys.filter((key) => !key.startsWith("remote_namespace"));
+      return {
+        keys: modesAndPeers,
+        peers: Object.keys(fsMap?.filesystems.get("myfs")?.peers ?? {}),
       };
-      expect(mirrored()).toEqual({
-        keys: expect.arrayContaining([expect.stringContaining("mirror_peer")]),
-        peers: [expect.any(String)],
-      });
-      stopMirroring(CephBlockPoolRadosNamespace, "team");
-      stopMirroring(CephBlockPool, "images");
-      stopMirroring(CephFilesystem, "myfs");
-
-      await runOperator(world);
-
-      expect(mirrored()).toEqual({ keys: [], peers: [] });
+    };
+    expect(mirrored()).toEqual({
+      keys: expect.arrayContaining([expect.stringContaining("mirror_peer")]),
+      peers: [expect.any(String)],
     });
+    stopMirroring(CephBlockPoolRadosNamespace, "team");
+    stopMirroring(CephBlockPool, "images");
+    stopMirroring(CephFilesystem, "myfs");
+
+    await runOperator(world);
+
+    expect(mirrored()).toEqual({ keys: [], peers: [] });
+  });
 }
 
 function testComparison(text: string): void {
-    const forget = (keys: RegExp) => (world: CrashWorld) => {
-      const { configKeys } = world.sim.ceph.state() ?? {};
-      for (const key of configKeys?.keys() ?? []) if (keys.test(key)) configKeys?.delete(key);
-    };
-    const empty = (names: RegExp) => (world: CrashWorld) => {
-      for (const secret of world.user.list(Secret))
-        if (names.test(secret.metadata.name ?? ""))
-          world.user.change(Secret, secret, (each) => ({ ...each, data: {} }));
-    };
+  const forget = (keys: RegExp) => (world: CrashWorld) => {
+    const { configKeys } = world.sim.ceph.state() ?? {};
+    for (const key of configKeys?.keys() ?? []) if (keys.test(key)) configKeys?.delete(key);
+  };
+  const empty = (names: RegExp) => (world: CrashWorld) => {
+    for (const secret of world.user.list(Secret))
+      if (names.test(secret.metadata.name ?? ""))
+        world.user.change(Secret, secret, (each) => ({ ...each, data: {} }));
+  };
 
-    test.each<[ClusterName, string, (world: CrashWorld) => unknown]>([
-      ["buckets", "user backup of store", (world) => storeOf(world).users.delete("backup")],
-      ["buckets", "bucket photos of store", (world) => storeOf(world).buckets.delete("photos")],
-      ["buckets", "AWS_SECRET_ACCESS_KEY of Secret apps/photos", empty(/^photos$/)],
-      [
-        "zones",
-        "zone east in storage",
-        ({ sim }) => sim.ceph.state("storage")?.rgw?.zones.delete("east"),
-      ],
-      ["encrypted-disks", "config-key dm-crypt/", forget(/^dm-crypt/)],
-      ["encrypted-claims", "dmcrypt-key of Secret", empty(/encryption-key/)],
-      [
-        "rotated-keys",
-        "the key of client.csi-rbd-node.2",
-        ({ sim }) => sim.ceph.state()?.entities.delete("client.csi-rbd-node.2"),
-      ],
-      ["mirroring", "config-key rbd/mirror/peer/", forget(/mirror\/peer/)],
-      [
-        "nfs",
-        "object share/grace share.b",
-        ({ sim }) => sim.ceph.setObject(".nfs", "share/grace", ["share.a"]),
-      ],
-    ])("%s: the comparison notices the loss of %s", async (name, what, lose) => {
-      const world = await open(text, name);
+  test.each<[ClusterName, string, (world: CrashWorld) => unknown]>([
+    ["buckets", "user backup of store", (world) => storeOf(world).users.delete("backup")],
+    ["buckets", "bucket photos of store", (world) => storeOf(world).buckets.delete("photos")],
+    ["buckets", "AWS_SECRET_ACCESS_KEY of Secret apps/photos", empty(/^photos$/)],
+    [
+      "zones",
+      "zone east in storage",
+      ({ sim }) => sim.ceph.state("storage")?.rgw?.zones.delete("east"),
+    ],
+    ["encrypted-disks", "config-key dm-crypt/", forget(/^dm-crypt/)],
+    ["encrypted-claims", "dmcrypt-key of Secret", empty(/encryption-key/)],
+    [
+      "rotated-keys",
+      "the key of client.csi-rbd-node.2",
+      ({ sim }) => sim.ceph.state()?.entities.delete("client.csi-rbd-node.2"),
+    ],
+    ["mirroring", "config-key rbd/mirror/peer/", forget(/mirror\/peer/)],
+    [
+      "nfs",
+      "object share/grace share.b",
+      ({ sim }) => sim.ceph.setObject(".nfs", "share/grace", ["share.a"]),
+    ],
+  ])("%s: the comparison notices the loss of %s", async (name, what, lose) => {
+    const world = await open(text, name);
 
-      lose(world);
+    lose(world);
 
-      expect(changedIdentity(world, readCluster(text, name))).toContainEqual(
-        expect.stringContaining(what),
-      );
-    });
+    expect(changedIdentity(world, readCluster(text, name))).toContainEqual(
+      expect.stringContaining(what),
+    );
+  });
 }

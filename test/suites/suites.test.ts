@@ -40,8 +40,9 @@ test.each(["slow", "nightly", "isolated"] as const)("each file in %s.txt exists"
 });
 
 test("each topic of the cluster, each kind and each command has a quick test, if it has any", () => {
+  // `pods` is no topic, but code that the topics share
   const subjectOf = (file: string) =>
-    /^src\/(?:operator\/cluster|operator\/kinds|cli\/commands)\/[^/]+\//.exec(file) ?? [];
+    /^src\/(?:operator\/cluster|operator\/kinds|cli\/commands)\/(?!pods\/)[^/]+\//.exec(file) ?? [];
   const withQuickTest = files.filter((file) => partOf(file) === "quick").flatMap(subjectOf);
 
   expect(new Set(withQuickTest)).toEqual(new Set(files.flatMap(subjectOf)));

@@ -11,9 +11,9 @@ export type Scheduling =
 
 /**
  * Chooses the suitable node with the fewest Pods. Considers the node selector, required node
- * affinity on labels, taints, cordons, required affinity and anti-affinity to Pods, host ports, and
- * requests for CPU and memory. Of required spread constraints it considers only that the node has
- * their label. Ignores preferences and preemption.
+ * affinity on labels, taints, cordons, required affinity and anti-affinity to Pods, required spread
+ * constraints, host ports, and requests for CPU and memory. A terminating Pod counts for all of
+ * these except the spread constraints. Ignores preferences and preemption.
  */
 export function schedule(
   pod: Pod,
@@ -21,10 +21,18 @@ export function schedule(
   podsOn: (node: string) => readonly Pod[],
 ): Scheduling {
   const refused = new Map<string, number>();
+  let closed: ReturnType<typeof closedDomains> | undefined;
+  const keptAway = ({ metadata }: Node) => {
+    closed ??= closedDomains(pod, nodes, podsOn);
+    return closed.some(({ label, value }) => metadata.labels?.[label] === value)
+      ? "node(s) didn't satisfy existing pods anti-affinity rules"
+      : undefined;
+  };
   const fitting = nodes.filter((node) => {
     const why =
       misfit(pod, node, podsOn(node.metadata.name ?? "")) ??
-      topologyMisfit(pod, node, nodes, podsOn);
+      topologyMisfit(pod, node, nodes, podsOn) ??
+      keptAway(node);
     if (why !== undefined) refused.set(why, (refused.get(why) ?? 0) + 1);
     return why === undefined;
   });
@@ -44,37 +52,44 @@ export function schedule(
   };
 }
 
-function misfit(pod: Pod, node: Node, others: readonly Pod[]): string | undefined {
-  const labels = node.metadata.labels ?? {};
-  const { nodeSelector = {}, affinity, tolerations = [] } = pod.spec ?? {};
-  if (!isStaying(node)) return "node(s) are being deleted";
-  if (
-    node.spec?.unschedulable === true &&
-    !tolerations.some((t) => t.operator === "Exists" && t.key === undefined)
-  )
-    return "node(s) were unschedulable";
-  const isRefused = (node.spec?.taints ?? []).some(
+function toleratesTaints({ spec }: Pod, node: Node): boolean {
+  return (node.spec?.taints ?? []).every(
     (t) =>
-      t.effect !== "PreferNoSchedule" &&
-      !tolerations.some(
+      t.effect === "PreferNoSchedule" ||
+      (spec?.tolerations ?? []).some(
         (tolerated) =>
           (tolerated.key === undefined || tolerated.key === t.key) &&
           (tolerated.effect === undefined || tolerated.effect === t.effect) &&
           (tolerated.operator === "Exists" || (tolerated.value ?? "") === (t.value ?? "")),
       ),
   );
-  if (isRefused) return "node(s) had untolerated taint(s)";
-  if (Object.entries(nodeSelector).some(([name, value]) => labels[name] !== value))
-    return "node(s) didn't match Pod's node affinity/selector";
+}
+
+/** Whether the node matches the Pod's node selector and required node affinity. */
+function selectsNode({ spec }: Pod, node: Node): boolean {
+  const { nodeSelector = {}, affinity } = spec ?? {};
+  if (Object.entries(nodeSelector).some(([name, value]) => node.metadata.labels?.[name] !== value))
+    return false;
   const terms =
     affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  if (
-    terms !== undefined &&
-    !terms.some((term) =>
+  return (
+    terms === undefined ||
+    terms.some((term) =>
       specSelector({ matchExpressions: term.matchExpressions })(node as unknown as SimObject),
     )
+  );
+}
+
+function misfit(pod: Pod, node: Node, others: readonly Pod[]): string | undefined {
+  const { tolerations = [] } = pod.spec ?? {};
+  if (!isStaying(node)) return "node(s) are being deleted";
+  if (
+    node.spec?.unschedulable === true &&
+    !tolerations.some((t) => t.operator === "Exists" && t.key === undefined)
   )
-    return "node(s) didn't match Pod's node affinity/selector";
+    return "node(s) were unschedulable";
+  if (!toleratesTaints(pod, node)) return "node(s) had untolerated taint(s)";
+  if (!selectsNode(pod, node)) return "node(s) didn't match Pod's node affinity/selector";
   if (others.some((other) => keepsAway(pod, other)))
     return "node(s) didn't match pod anti-affinity rules";
   if (others.some((other) => keepsAway(other, pod)))
@@ -98,7 +113,7 @@ function topologyMisfit(
   nodes: readonly Node[],
   podsOn: (node: string) => readonly Pod[],
 ): string | undefined {
-  const { affinity, topologySpreadConstraints = [] } = pod.spec ?? {};
+  const { affinity } = pod.spec ?? {};
   const labels = node.metadata.labels ?? {};
   type Term = { readonly topologyKey: string; readonly labelSelector?: unknown };
   const isMeant = ({ labelSelector }: Term, other: Pod) =>
@@ -120,26 +135,75 @@ function topologyMisfit(
   const together = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   if (!together.every((term) => isNear(term) || (isMeant(term, pod) && !isOn(term, nodes))))
     return "node(s) didn't match pod affinity rules";
-  const lacksLabel = topologySpreadConstraints.some(
-    ({ whenUnsatisfiable, topologyKey }) =>
-      whenUnsatisfiable === "DoNotSchedule" && !(topologyKey in labels),
-  );
-  return lacksLabel
-    ? "node(s) didn't match pod topology spread constraints (missing required label)"
-    : undefined;
+  return spreadMisfit(pod, node, nodes, podsOn);
 }
 
-/** Whether a Pod's anti-affinity excludes another Pod of its namespace from its node. */
-function keepsAway({ metadata, spec }: Pod, other: Pod): boolean {
-  return (
-    spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  ).some(
-    ({ labelSelector, topologyKey }) =>
-      topologyKey === "kubernetes.io/hostname" &&
-      other.metadata.namespace === metadata.namespace &&
-      specSelector(labelSelector)(other as unknown as SimObject),
+function spreadMisfit(
+  pod: Pod,
+  node: Node,
+  nodes: readonly Node[],
+  podsOn: (node: string) => readonly Pod[],
+): string | undefined {
+  const rules = (pod.spec?.topologySpreadConstraints ?? []).filter(
+    ({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule",
+  );
+  const hasLabels = ({ metadata }: Node) =>
+    rules.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined);
+  if (!hasLabels(node))
+    return "node(s) didn't match pod topology spread constraints (missing required label)";
+  const isSkewed = rules.some((rule) => {
+    const { topologyKey, maxSkew, minDomains = 1, matchLabelKeys = [] } = rule;
+    const own = pod.metadata.labels ?? {};
+    const counts = (other: Pod) =>
+      isStaying(other) &&
+      other.metadata.namespace === pod.metadata.namespace &&
+      specSelector(rule.labelSelector)(other as unknown as SimObject) &&
+      matchLabelKeys.every((key) => !(key in own) || other.metadata.labels?.[key] === own[key]);
+    const eligible = nodes.filter(
+      (each) =>
+        hasLabels(each) &&
+        (rule.nodeAffinityPolicy === "Ignore" || selectsNode(pod, each)) &&
+        (rule.nodeTaintsPolicy !== "Honor" || toleratesTaints(pod, each)),
+    );
+    const domains = Map.groupBy(eligible, ({ metadata }) => metadata.labels?.[topologyKey]);
+    const podsIn = (domain: readonly Node[] = []) =>
+      domain.flatMap(({ metadata }) => podsOn(metadata.name ?? "")).filter(counts).length;
+    const fewest = domains.size < minDomains ? 0 : Math.min(...domains.values().map(podsIn));
+    const here = podsIn(domains.get(node.metadata.labels?.[topologyKey]));
+    return here + Number(counts(pod)) - fewest > maxSkew;
+  });
+  return isSkewed ? "node(s) didn't match pod topology spread constraints" : undefined;
+}
+
+/** The domains, as labels of nodes, from which the anti-affinity of other Pods excludes this one. */
+function closedDomains(
+  pod: Pod,
+  nodes: readonly Node[],
+  podsOn: (node: string) => readonly Pod[],
+): { readonly label: string; readonly value: string }[] {
+  return nodes.flatMap(({ metadata }) =>
+    podsOn(metadata.name ?? "")
+      .flatMap((other) => keysKeepingAway(other, pod))
+      .flatMap((label) => {
+        const value = metadata.labels?.[label];
+        return value === undefined ? [] : { label, value };
+      }),
   );
 }
+
+/** The topology keys by which a Pod's anti-affinity excludes another Pod of its namespace. */
+function keysKeepingAway({ metadata, spec }: Pod, other: Pod): string[] {
+  return (spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+    .filter(
+      ({ labelSelector }) =>
+        other.metadata.namespace === metadata.namespace &&
+        specSelector(labelSelector)(other as unknown as SimObject),
+    )
+    .map(({ topologyKey }) => topologyKey);
+}
+
+const keepsAway = (pod: Pod, other: Pod): boolean =>
+  keysKeepingAway(pod, other).includes("kubernetes.io/hostname");
 
 /** The host ports that a Pod uses; on the host network these are all its container ports. */
 function hostPorts({ spec }: Pod): string[] {

@@ -33,7 +33,7 @@ const rights: readonly Right[] = [
   },
   { apiGroups: [""], resources: ["secrets", "services"], verbs: all },
   { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: all },
-  { apiGroups: [""], resources: ["pods"], verbs: ["create", "list", "patch", "watch"] },
+  { apiGroups: [""], resources: ["pods"], verbs: ["create", "delete", "list", "patch", "watch"] },
   { apiGroups: [""], resources: ["limitranges", "resourcequotas"], verbs: ["list"] },
   { apiGroups: [""], resources: ["events"], verbs: ["create", "get", "list", "patch"] },
   { apiGroups: ["apps"], resources: ["deployments"], verbs: all },

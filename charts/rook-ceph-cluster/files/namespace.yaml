@@ -73,6 +73,7 @@ rules:
       - pods
     verbs:
       - create
+      - delete
       - list
       - patch
       - watch

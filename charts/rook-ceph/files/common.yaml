@@ -187,9 +187,10 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [create, delete, get, list, patch, watch]
   # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
+  # delete: only the stuck Pod of a removed mon, whose anti-affinity keeps the new mon Pending
   - apiGroups: [""]
     resources: [pods]
-    verbs: [create, list, patch, watch]
+    verbs: [create, delete, list, patch, watch]
   - apiGroups: [""]
     resources: [limitranges, resourcequotas]
     verbs: [list]

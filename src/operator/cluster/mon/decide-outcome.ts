@@ -19,6 +19,7 @@ import {
 } from "../for-steps/outcome.ts";
 import { judgeQuorumInPass } from "../for-steps/quorum.ts";
 import type { World } from "../for-steps/world.ts";
+import { ruleInTheWay } from "./decide.ts";
 import {
   keyIsRefused,
   type MonFindings,
@@ -109,7 +110,7 @@ function outcomeOfDecision(findings: MonFindings): Outcome {
     case "dismiss":
     case "leaveMap":
       if (decision.makesWay)
-        return waiting("ReplacingMon", sayMakesWay(view(decision.id)), recheck.moreWork);
+        return waiting("ReplacingMon", sayMakesWay(findings, view(decision.id)), recheck.moreWork);
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
     case "clearAway":
       return waiting("RemovingMon", sayRemoving(findings, decision), recheck.moreWork);
@@ -127,14 +128,15 @@ function outcomeWithoutPlace(
   nodes: readonly RefusingNode[],
 ): Outcome {
   const { world, plan } = findings;
-  if (lost === undefined) return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
+  if (lost === undefined) return blocked("NotEnoughNodes", sayNoPlace(findings, lost, nodes));
   // the operator records that a mon is out of quorum only after the quorum of the others has been
   // stable for a while
   if (!isOnlyOutdated(lost))
-    return blocked("MonFailoverBlocked", sayNoPlace(world, lost, nodes), settledQuorumMs);
-  if (lost.isRequested === true && !waitsToShare(plan))
-    return blocked("NotEnoughNodes", sayNoPlace(world, lost, nodes));
-  if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(world, lost, nodes));
+    return blocked("MonFailoverBlocked", sayNoPlace(findings, lost, nodes), settledQuorumMs);
+  const isInTheWay = plan.seen !== undefined && ruleInTheWay(plan.seen, lost) !== undefined;
+  if (isInTheWay || (lost.isRequested === true && !waitsToShare(plan)))
+    return blocked("NotEnoughNodes", sayNoPlace(findings, lost, nodes));
+  if (!plan.mayShare) return blocked("NetworkChangeBlocked", sayNoPlace(findings, lost, nodes));
   // the successor starts on the same node as soon as the mon's Pod allows others there
   const standing = outcomeOfStanding(findings);
   return standing.state === "done"

@@ -2,7 +2,7 @@ import { reconnectMs } from "../../ceph/commands/mon.ts";
 import { daemonIndex } from "../../ceph/daemon-letters.ts";
 import type { PlacedMon } from "../for-steps/placed-mon.ts";
 import type { MonView } from "./observe.ts";
-import type { MonPlace, RefusingNode } from "./placement/place.ts";
+import type { MonInTheWay, MonPlace, RefusingNode } from "./placement/place.ts";
 
 /**
  * The facts from which the operator decides the next change to the mons. Ceph has just answered, so
@@ -71,7 +71,7 @@ export type MonDecision =
   | { readonly type: "adopt"; readonly ids: readonly string[] }
   /**
    * The mon stops being a member. `makesWay`: before its successor exists, because the successor
-   * reuses its address or its ports.
+   * reuses its address or its ports, or because a rule of the user keeps the two apart.
    */
   | { readonly type: "dismiss"; readonly id: string; readonly makesWay?: true }
   /** A mon that is not a member leaves the monmap. */
@@ -186,6 +186,11 @@ function decide(seen: ObservedMons): MonDecision {
       ...lostAtOf(seen, joiner),
     };
   }
+  // a new mon that has failed goes before one of the monmap
+  const yielding = lost.findLast(
+    (mon) => ruleInTheWay(seen, mon) !== undefined && makesWay(seen, mon),
+  );
+  if (yielding !== undefined) return { type: "dismiss", id: yielding.id, makesWay: true };
   if (members.length <= wanted) {
     const away = members.find(
       (mon) => mon.out !== undefined && !lost.includes(mon) && !isHeldDown(mon),
@@ -259,14 +264,27 @@ function replaceOutdated(seen: ObservedMons, members: readonly MonView[]): MonDe
 /**
  * Whether a healthy mon may leave before its successor exists, once all mons serve:
  *
- * 1. A user asks for its replacement, and the successor needs its ports.
+ * 1. A user asks for its replacement, and the successor needs its ports or its place under a rule.
  * 2. Two mons remain, so that no store becomes the only one.
  * 3. The cluster is not stretched, where Ceph needs the tie-breaker and a mon in each site.
  */
-function mayLeaveFirst({ mons, next, isStretched }: ObservedMons, mon: MonView): boolean {
-  const isInTheWay = "nowhere" in next && next.clashing.includes(mon.id);
+function mayLeaveFirst(seen: ObservedMons, mon: MonView): boolean {
+  const isClashing = "nowhere" in seen.next && seen.next.clashing.includes(mon.id);
+  return mon.isRequested === true && isClashing && canSpare(seen, mon);
+}
+
+/** The last two conditions of `mayLeaveFirst`. */
+export function canSpare({ mons, isStretched }: ObservedMons, mon: MonView): boolean {
   const remaining = mons.filter((other) => other !== mon && other.isMember && other.isInMap);
-  return mon.isRequested === true && isInTheWay && remaining.length >= 2 && isStretched !== true;
+  return remaining.length >= 2 && isStretched !== true;
+}
+
+/** The rule by which the mon's Pod keeps its successor off a suitable node; undefined without one. */
+export function ruleInTheWay(
+  { next }: ObservedMons,
+  mon: MonView,
+): MonInTheWay["rule"] | undefined {
+  return "nowhere" in next ? next.inTheWay?.find(({ id }) => id === mon.id)?.rule : undefined;
 }
 
 /** The mons of the monmap that are out of quorum, or have stopped before Ceph has noticed. */
@@ -418,8 +436,8 @@ function majority(count: number): number {
 
 /**
  * Whether a lost mon has to leave before its successor starts: no other node can take the
- * successor, it would have the same address on this node, and the mons in quorum have a majority
- * without the lost one. For a mon in quorum, see `mayLeaveFirst`.
+ * successor, it would have the same address on this node or is kept off by the lost mon's Pod, and
+ * the mons in quorum have a majority without the lost one. For a mon in quorum, see `mayLeaveFirst`.
  */
 function makesWay(seen: ObservedMons, mon: MonView): boolean {
   if (mon.isInQuorum) return mayLeaveFirst(seen, mon) && notServing(seen).length === 0;
@@ -528,7 +546,7 @@ function leastNeeded(seen: ObservedMons, members: readonly MonView[]): MonView |
 
 /**
  * The member to remove while too few are in quorum: a new mon that failed to join, if another node
- * can take the next attempt, or if the mon that it was to replace has taken its node back; or a lost
+ * can take the next attempt, or if another mon keeps it off its node; or a lost
  * mon next to one that may come back.
  */
 function lostSurplus(
@@ -542,7 +560,8 @@ function lostSurplus(
   const isShutOut = seen.mons.some(
     (mon) => mon.isInQuorum && mon.keepsOthersOff && mon.hostname === failed.hostname,
   );
-  return "hostname" in seen.next || isShutOut ? failed : undefined;
+  const { next } = seen;
+  return "hostname" in next || isShutOut || next.shutOut?.includes(failed.id) ? failed : undefined;
 }
 
 function dismiss(seen: ObservedMons, mon: MonView): MonDecision {

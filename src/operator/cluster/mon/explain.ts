@@ -27,6 +27,7 @@ import { asRequested, sayOutdated, sayWayOut } from "./network/explain-network.t
 import { askedNetwork } from "./network/network.ts";
 import { isOnlyOutdated, type MonOut, type MonView, podOfMon } from "./observe.ts";
 import type { BarredNode } from "./placement/barred-nodes.ts";
+import { ruleOfRefusals, sayInTheWay, sayRuleInTheWay } from "./placement/explain-in-the-way.ts";
 import { fieldOfMisplaced, monFields, sayMisplaced } from "./placement/explain-placement.ts";
 import type { RefusingNode } from "./placement/place.ts";
 import { mostNodesNamed, sayBarredNodes, sayNodes } from "./placement/say-nodes.ts";
@@ -168,7 +169,8 @@ export interface MonFindings {
  * For a healthy mon that has to move while no node can take its successor; undefined without such a
  * mon.
  */
-export function sayStranded({ context }: World, { decision, views }: MonPlan): string | undefined {
+export function sayStranded({ context }: World, plan: MonPlan): string | undefined {
+  const { decision, views } = plan;
   if (decision?.type !== "noPlace") return undefined;
   const mon = views.find(
     ({ id, out, outdated }) => id === decision.instead && (out ?? outdated) === undefined,
@@ -176,6 +178,8 @@ export function sayStranded({ context }: World, { decision, views }: MonPlan): s
   if (mon?.misplaced === undefined) return undefined;
   const fields = monFields(context);
   const stays = `${nameMon(mon)} keeps running there, although its node ${sayMisplaced(mon.misplaced, fields)}`;
+  const inTheWay = sayInTheWay(context, plan.seen, mon);
+  if (inTheWay !== undefined) return `${stays}; ${inTheWay}`;
   const field = fieldOfMisplaced(mon.misplaced, fields);
   const remedy =
     field === "mon.allowMultiplePerNode"
@@ -202,17 +206,27 @@ export function sayReplacing(world: World, mon: MonView): string {
 
 /** For a new mon that no node can take: the successor of `lost`, or an additional one. */
 export function sayNoPlace(
-  world: World,
+  { world, plan }: MonFindings,
   lost: MonView | undefined,
   nodes: readonly RefusingNode[],
 ): string {
   const { spec } = world.context;
-  const refusals = sayNodes(nodes, monFields(world.context));
-  if (lost === undefined)
-    return `mon.count is ${spec.mon.count}, but no node can take another mon: ${refusals}; add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)`;
+  const fields = monFields(world.context);
+  const refusals = sayNodes(nodes, fields);
+  const rule = ruleOfRefusals(nodes, fields);
+  if (lost === undefined) {
+    const remedy =
+      rule === undefined
+        ? "add nodes, lower mon.count, or set mon.allowMultiplePerNode (not for production)"
+        : `add nodes that ${rule} allows, or lower mon.count`;
+    return `mon.count is ${spec.mon.count}, but no node can take another mon: ${refusals}; ${remedy}`;
+  }
+  const inTheWay = sayInTheWay(world.context, plan.seen, lost);
+  if (inTheWay !== undefined) return `${sayReplacing(world, lost)}; ${inTheWay}`;
   if (isOnlyOutdated(lost))
     return `${sayReplacing(world, lost)}; no node can take the new mon: ${refusals}; ${sayWayOut(lost, askedNetwork(spec), nodes)}`;
-  return `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${refusals}; add a node, or bring ${lost.hostname ?? "its node"} back`;
+  const node = rule === undefined ? "a node" : `a node that ${rule} allows`;
+  return `Replacing ${nameMon(lost)}: ${whyLost(lost)}; no node can take a new mon: ${refusals}; add ${node}, or bring ${lost.hostname ?? "its node"} back`;
 }
 
 /** For mons that only the monmap lists. */
@@ -262,7 +276,10 @@ export function nameMon(
 }
 
 /** For a mon that the operator removes before its successor starts. */
-export function sayMakesWay(mon: MonView | undefined): string {
+export function sayMakesWay({ world, plan }: MonFindings, mon: MonView | undefined): string {
+  const rule = mon && sayRuleInTheWay(world.context, plan.seen, mon);
+  if (mon !== undefined && rule !== undefined)
+    return `${sayReplacing(world, mon)}; the operator first removes it from the monmap, because ${rule}`;
   if (mon?.isRequested === true)
     return `Replacing ${nameMon(mon)}: ${asRequested}; the operator first removes it from the monmap, because the new mon on its node needs its ports`;
   const why = mon === undefined ? "" : `${whyLost(mon)}; `;

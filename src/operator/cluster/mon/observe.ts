@@ -435,7 +435,7 @@ const isOnFirstAttempt = ({ metadata, status }: Pod): boolean =>
 
 const monOf = (object: Deployment | Service): string => object.metadata.labels?.["mon"] ?? "";
 
-const isPodOf = (pod: Pod, id: string): boolean =>
+export const isPodOf = (pod: Pod, id: string): boolean =>
   pod.metadata.labels?.["app"] === apps.mon && pod.metadata.labels["mon"] === id;
 
 function keepsMonsOff(spec: Pod["spec"]): boolean {

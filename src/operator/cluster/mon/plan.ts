@@ -23,6 +23,7 @@ import {
   monViews,
 } from "./observe.ts";
 import { type BarredNodes, barredNodes } from "./placement/barred-nodes.ts";
+import { keepsOffBy } from "./placement/kept-off.ts";
 import { newMonIds } from "./placement/known.ts";
 import { placeForMon } from "./placement/place.ts";
 import { judgePlaces } from "./placement/placement-rules.ts";
@@ -124,6 +125,7 @@ export function decideFrom(
     zones: zonesIn(world.context),
     wanted: spec.mon.count,
     refuses,
+    keepsOff: keepsOffBy(world.context, objects, world.pods, views),
     barred,
   });
   const mayShare =

@@ -122,6 +122,12 @@ export function asIfInService(
   };
 }
 
+/** A Pod that `podFit` counts even if it is terminating, as the scheduler does until it has ended. */
+export function asIfStaying(pod: Stored<Pod>): Stored<Pod> {
+  const { deletionTimestamp: _deleted, ...metadata } = pod.metadata;
+  return { ...pod, metadata };
+}
+
 /** The other Pods, as seen from one node. */
 interface OtherPods {
   readonly namespace: string;

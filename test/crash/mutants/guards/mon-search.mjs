@@ -22,7 +22,7 @@ export const mutants = [
     ["mon-search-awaits-a-stopped-mon", "five mons", "if (mon.isStopped === true) return now;", ""],
     ["mon-search-keeps-a-failed-mon", oneMon, "(mon.isInMap || isGivenUp(mon))", "mon.isInMap"],
     ["mon-search-keeps-a-lost-mon", cutOff, "mon.keepsOthersOff && isGivenUp(mon)", "false"],
-    ["mon-search-keeps-a-shut-out-mon", cutOff, " || isShutOut ?", " ?"],
+    ["mon-search-keeps-a-shut-out-mon", cutOff, " || isShutOut ||", " ||"],
   ]),
   ...inFile("src/operator/daemons/quorum.ts", search, [
     [

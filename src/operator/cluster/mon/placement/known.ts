@@ -1,5 +1,6 @@
 import type { Node, Stored } from "../../../../library/kube/index.ts";
 import { daemonIndex, daemonLetters } from "../../../ceph/daemon-letters.ts";
+import { antiAffinityOf } from "../../../daemons/pod/pod-fit.ts";
 import { hostnameOf, type isSchedulable } from "../../../daemons/pod/schedulable-nodes.ts";
 import { type MonZones, nextZones, takesMon, zoneOf } from "./zones.ts";
 
@@ -25,8 +26,9 @@ export type MonPlacement =
   | { state: "tooFewNodes"; nodes: number; zones: readonly string[] };
 
 /**
- * Finds a node for each mon without one: a schedulable node with the fewest mons, in a zone with
- * the fewest mons. Without `allowMultiplePerNode` no node gets two. Equally suitable nodes are used
+ * Finds a node for each mon without one: a schedulable node with the fewest mons, outside the
+ * domains that a required anti-affinity closes, in a zone with the fewest mons.
+ * Without `allowMultiplePerNode` no node gets two. Equally suitable nodes are used
  * in order of their names. With `takeTurns` they rotate with the mon's letter, so that the operator
  * does not retry forever on a node where no mon starts. `zones` are those of the spec, and
  * `usedZones` those of the mons that have a place.
@@ -49,7 +51,14 @@ export function findPlaces(input: {
   const onNode = new Map<string, number>();
   const inZone = new Map<string, number>();
   const zoneIn = (node: Node) => zoneOf(input.zones, node) ?? "";
+  const closed = new Set<string>();
+  const domainsOf = ({ metadata: { labels = {} } }: Node) =>
+    antiAffinityOf(input.placement).flatMap(({ topologyKey: key }) =>
+      key in labels ? `${key}=${labels[key]}` : [],
+    );
+  const isClosed = (node: Node) => domainsOf(node).some((domain) => closed.has(domain));
   const take = (node: Stored<Node>) => {
+    for (const domain of domainsOf(node)) closed.add(domain);
     onNode.set(hostnameOf(node), (onNode.get(hostnameOf(node)) ?? 0) + 1);
     inZone.set(zoneIn(node), (inZone.get(zoneIn(node)) ?? 0) + 1);
   };
@@ -68,6 +77,7 @@ export function findPlaces(input: {
     );
     const compare = (a: Stored<Node>, b: Stored<Node>) =>
       (onNode.get(hostnameOf(a)) ?? 0) - (onNode.get(hostnameOf(b)) ?? 0) ||
+      Number(isClosed(a)) - Number(isClosed(b)) ||
       (inZone.get(zoneIn(a)) ?? 0) - (inZone.get(zoneIn(b)) ?? 0);
     const [first] = candidates.sort(compare);
     const equals = candidates.filter((node) => first !== undefined && compare(first, node) === 0);

@@ -8,6 +8,7 @@ import {
 import type { MonNetwork } from "../network/network.ts";
 import type { MonView } from "../observe.ts";
 import type { BarredNodes, NodeBar } from "./barred-nodes.ts";
+import type { KeepsOff, KeptOff } from "./kept-off.ts";
 import { findPlaces } from "./known.ts";
 import type { Misplaced } from "./misplaced.ts";
 import { type MonZones, type NextZones, nextZones, takesMon } from "./zones.ts";
@@ -39,12 +40,18 @@ export interface RefusingNode {
   readonly refusal: NodeRefusal;
 }
 
+/** A mon that has to be replaced, and whose Pod alone keeps its successor off a suitable node. */
+export interface MonInTheWay {
+  readonly id: string;
+  readonly rule: KeptOff["rule"];
+}
+
 /**
  * The node for one more mon. Without one: the reason for each node, and the nodes that could take
  * the mon if their only mon, which is out of quorum, left. `clashing` are mons out of quorum whose
  * address the new mon would get, as on the host network. No list may contain an address twice, so
  * the old mon has to leave first. So has a mon whose ports the new mon needs, if a user asks for its
- * replacement or if it has never joined.
+ * replacement or if it has never joined, and a mon in the way, unless a stretch cluster needs it.
  */
 export type MonPlace =
   | { readonly hostname: string }
@@ -52,6 +59,10 @@ export type MonPlace =
       readonly nowhere: readonly RefusingNode[];
       readonly ifRoomIsMade: readonly string[];
       readonly clashing: readonly string[];
+      /** None if absent. */
+      readonly inTheWay?: readonly MonInTheWay[];
+      /** New mons that the Pods of the other mons keep from being scheduled; none if absent. */
+      readonly shutOut?: readonly string[];
       /** A node where it runs next to the mon that it permanently replaces; see `Outdated`. */
       readonly onSameNode?: string;
       /** Such a node exists, but the mons' Pods do not allow others there yet. */
@@ -62,19 +73,27 @@ export type MonPlace =
  * Finds the node for one more mon, `id`. A node whose mon is out of quorum is used only if there is
  * no other. Equally suitable nodes rotate with the letters of the mons: if a mon fails to start on
  * one node, the next mon starts on another one. A node that `refuses` names comes last, and never
- * takes the successor of a mon that only has to move.
+ * takes the successor of a mon that only has to move, or of a lost mon that can make way.
  */
-export function placeForMon(input: PlaceInput): MonPlace {
+export function placeForMon(given: PlaceInput): MonPlace {
+  // a spread constraint costs a look at all nodes for each node
+  const input = mayNeedMon(given) ? given : { ...given, keepsOff: () => undefined };
   const { id, mons, nodes, placement, allowMultiplePerNode, asked, zones } = input;
   const present = mons.filter((mon) => mon.isMember || mon.isInMap);
   const taken = hostsOf(present);
   const shunned = new Set(hostsOf(present.filter((mon) => mon.out !== undefined)));
-  const open = openNodes(input, present);
+  const open = openNodes(input, present).filter((node) => input.keepsOff(node) === undefined);
+  const inTheWay = present.flatMap((mon) => asInTheWay(input, present, mon) ?? []);
+  const yielding = present.filter(
+    (mon) => inTheWay.some(({ id }) => id === mon.id) && !isLastInItsSite(input, present, mon),
+  );
   const inTurn = zonesInTurn(input);
   const allowed = (some: readonly Stored<Node>[]) =>
     some.filter((node) => input.refuses(node) === undefined);
   const apart = open.filter((node) => !shunned.has(hostnameOf(node)));
-  for (const candidates of isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), apart, open]) {
+  const lastResort = yielding.some((mon) => mon.out !== undefined) ? [] : [apart, open];
+  const choices = isOnlyMoving(input) ? [allowed(open)] : [allowed(apart), ...lastResort];
+  for (const candidates of choices) {
     const placed = findPlaces({
       ids: [id],
       taken,
@@ -106,16 +125,24 @@ export function placeForMon(input: PlaceInput): MonPlace {
           hostnameOf(node) === hostname &&
           takesMon(node, input) &&
           isUsable(node, input) &&
-          inTurn.include(node),
+          inTurn.include(node) &&
+          input.keepsOff(node, present.find((mon) => mon.hostname === hostname)?.id) === undefined,
       ),
   );
   const clashing = present
-    .filter((mon) => (mon.out !== undefined && waits(mon)) || holdsPorts(input, present, mon))
+    .filter(
+      (mon) =>
+        (mon.out !== undefined && waits(mon)) ||
+        holdsPorts(input, present, mon) ||
+        yielding.includes(mon),
+    )
     .map(({ id }) => id);
   return {
     nowhere: nodes.map((node) => refusalOf(node, present, input)),
     ifRoomIsMade,
     clashing,
+    inTheWay,
+    shutOut: present.filter((mon) => isShutOut(input, mon)).map(({ id }) => id),
     ...placeOnSameNode(input, present),
   };
 }
@@ -132,8 +159,63 @@ interface PlaceInput {
   /** `mon.count` */
   readonly wanted: number;
   /** See `JudgedMons`. */
-  readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
+  readonly refuses: (node: Stored<Node>, leaving?: string) => Misplaced | undefined;
+  readonly keepsOff: KeepsOff;
   readonly barred: BarredNodes;
+}
+
+/** Whether the next mon replaces this one, unless it comes back. */
+const mayBeReplaced = ({ out, outdated, misplaced }: MonView): boolean =>
+  (out ?? outdated ?? misplaced) !== undefined;
+
+function mayNeedMon({ mons, wanted }: PlaceInput): boolean {
+  return mons.filter((mon) => mon.isMember).length < wanted || mons.some(mayBeReplaced);
+}
+
+/**
+ * Undefined unless a node would take the successor as soon as this mon has left. For the node of a
+ * mon that is out of quorum, it is enough to stop that mon; see `makingRoom`.
+ */
+function asInTheWay(
+  input: PlaceInput,
+  present: readonly MonView[],
+  mon: MonView,
+): MonInTheWay | undefined {
+  const { id } = mon;
+  if (!mayBeReplaced(mon) || mon.isUnmanaged || mon.heldBy !== undefined) return undefined;
+  const others = present.filter((other) => other !== mon);
+  const taken = input.allowMultiplePerNode ? [] : hostsOf(mon.out === undefined ? others : present);
+  const isFreed = (node: Stored<Node>) =>
+    !taken.includes(hostnameOf(node)) &&
+    takesMon(node, input) &&
+    input.keepsOff(node) !== undefined &&
+    input.keepsOff(node, id) === undefined &&
+    input.refuses(node, id) === undefined;
+  const node = openNodes(input, others).find(isFreed);
+  const rule = node && input.keepsOff(node)?.rule;
+  return rule && { id, rule };
+}
+
+/** Ceph removes neither the tie-breaker of a stretch cluster nor the last mon of a site. */
+function isLastInItsSite(
+  { zones }: PlaceInput,
+  present: readonly MonView[],
+  mon: MonView,
+): boolean {
+  const hasPeer = present.some(
+    (other) => other !== mon && other.isInMap && other.zone === mon.zone,
+  );
+  return zones.arbiter !== undefined && mon.isInMap && !hasPeer;
+}
+
+/** Whether the other mons keep a new one off each node that it could use. */
+function isShutOut(input: PlaceInput, mon: MonView): boolean {
+  if (mon.isInMap || mon.waitsForNode !== true) return false;
+  const usable = input.nodes.filter(
+    (node) =>
+      takesMon(node, input) && (mon.isMovable === true || hostnameOf(node) === mon.hostname),
+  );
+  return usable.length > 0 && usable.every((node) => input.keepsOff(node) !== undefined);
 }
 
 /**
@@ -185,10 +267,7 @@ export const isUsable = (
  * next mon replaces them.
  */
 function zonesInTurn({ zones, mons }: PlaceInput): NextZones {
-  const staying = mons.filter(
-    (mon) =>
-      (mon.isMember || mon.isInMap) && (mon.out ?? mon.outdated ?? mon.misplaced) === undefined,
-  );
+  const staying = mons.filter((mon) => (mon.isMember || mon.isInMap) && !mayBeReplaced(mon));
   return nextZones(
     zones,
     staying.map((mon) => mon.zone),
@@ -246,7 +325,7 @@ function placeOnSameNode(
       ids: [id],
       taken,
       nodes,
-      candidates,
+      candidates: candidates.filter((node) => input.keepsOff(node) === undefined),
       placement,
       allowMultiplePerNode: false,
       takeTurns: true,
@@ -277,7 +356,11 @@ function refusalOf(node: Stored<Node>, mons: readonly MonView[], input: PlaceInp
   if (bar !== undefined) return refuse(bar);
   if (keeper !== undefined && allowMultiplePerNode)
     return refuse({ type: "keepsOthersOff", id: keeper.id });
-  const why = isOnlyMoving(input) ? input.refuses(node) : undefined;
+  const rule = input.keepsOff(node)?.why;
+  // a mon that could make way is not the whole reason if the node would refuse without it, too
+  const leaving =
+    rule && mons.find((mon) => mayBeReplaced(mon) && input.keepsOff(node, mon.id) === undefined);
+  const why = isOnlyMoving(input) || leaving ? input.refuses(node, leaving?.id) : undefined;
   // the mon that has to move is not what keeps another one from its node
   if (why !== undefined && (why.type !== "crowded" || why.rule !== "allowMultiplePerNode"))
     return refuse({ type: "rule", why });
@@ -286,5 +369,6 @@ function refusalOf(node: Stored<Node>, mons: readonly MonView[], input: PlaceInp
   if (!include(node)) return refuse({ type: "zone", next: names });
   if (!isNodeReady(node)) return refuse({ type: "notReady" });
   if (node.spec?.unschedulable === true) return refuse({ type: "cordoned" });
-  return refuse({ type: takesMon(node, input) ? "none" : "placement" });
+  if (!takesMon(node, input)) return refuse({ type: "placement" });
+  return refuse(rule === undefined ? { type: "none" } : { type: "rule", why: rule });
 }

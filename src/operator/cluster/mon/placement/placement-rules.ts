@@ -12,6 +12,7 @@ import {
   asIfInService,
   concerns,
   type Misfit,
+  type PodFit,
   podFit,
   requiredSpreadOf,
 } from "../../../daemons/pod/pod-fit.ts";
@@ -19,7 +20,7 @@ import { hostnameOf, isSchedulable } from "../../../daemons/pod/schedulable-node
 import { apps, names } from "../../for-steps/names.ts";
 import { settingsOf } from "../../pods/component-settings.ts";
 import { monPlacementIn, placementOf } from "../../pods/placement.ts";
-import type { MonObjects, MonView } from "../observe.ts";
+import { isPodOf, type MonObjects, type MonView } from "../observe.ts";
 import { monLabels } from "../pod/build.ts";
 import type { CrowdRule, Misplaced } from "./misplaced.ts";
 
@@ -38,9 +39,9 @@ export interface JudgedMons {
   readonly views: readonly MonView[];
   /**
    * Why one more mon could not start on a schedulable node, or would have to move again; undefined
-   * if it may run there.
+   * if it may run there. The Pod of the mon `leaving` does not count.
    */
-  readonly refuses: (node: Stored<Node>) => Misplaced | undefined;
+  readonly refuses: (node: Stored<Node>, leaving?: string) => Misplaced | undefined;
 }
 
 /**
@@ -109,24 +110,29 @@ export function judgePlaces(
     if (why !== undefined) misplaced.set(mon.id, why);
     else if (counts) staying.push({ id: mon.id, node });
   }
-  const fits = podFit(namespace, nodes, [
-    ...others,
-    ...objects.pods.filter((pod) => appOf(pod) === apps.mon).map(withoutOwnRule),
-  ]);
+  const ofMons = objects.pods.filter((pod) => appOf(pod) === apps.mon).map(withoutOwnRule);
+  const fitsWithout = (leaving: string | undefined) =>
+    podFit(namespace, nodes, [
+      ...others,
+      ...ofMons.filter((pod) => leaving === undefined || !isPodOf(pod, leaving)),
+    ]);
+  const known = new Map<string | undefined, PodFit>();
   const { resources = {} } = settingsOf(context, "mon");
   return {
     views: mons.map((mon) => {
       const why = misplaced.get(mon.id);
       return why === undefined ? mon : { ...mon, misplaced: why };
     }),
-    refuses: (node) =>
-      excluded(node, fits({ template: templateOf(context, "", node, { resources }) }, node)) ??
-      crowded(node, limits),
+    refuses: (node, leaving) => {
+      const fits = known.getOrInsertComputed(leaving, fitsWithout);
+      const template = templateOf(context, "", node, { resources });
+      return excluded(node, fits({ template }, node)) ?? crowded(node, limits);
+    },
   };
 }
 
 /** `placeForMon` knows the rule by which mons keep each other off their nodes. */
-function withoutOwnRule(pod: Stored<Pod>): Stored<Pod> {
+export function withoutOwnRule(pod: Stored<Pod>): Stored<Pod> {
   const terms = antiAffinityOf(pod.spec).filter(({ topologyKey }) => topologyKey !== hostnameLabel);
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
   return { ...pod, spec: { containers: [], ...pod.spec, affinity } };
@@ -138,7 +144,7 @@ const hostnameLabel = "kubernetes.io/hostname";
  * The parts of a mon's Pod that rule out nodes. Its affinity to Pods is left out: these may be
  * unknown to the operator.
  */
-function templateOf(
+export function templateOf(
   context: BuildContext,
   id: string,
   node: Stored<Node>,
@@ -154,13 +160,17 @@ function templateOf(
   };
 }
 
-const placementOn = (context: BuildContext, node: Stored<Node>) =>
+export const placementOn = (context: BuildContext, node: Stored<Node>) =>
   monPlacementIn(context, node.metadata.labels?.[context.spec.mon.zoneLabel]);
 
 const labelsOf = (context: BuildContext, id: string) => ({
   ...settingsOf(context, "mon").labels,
   ...monLabels(context, id),
 });
+
+/** Whether a rule of one mon's Pod concerns the Pods of the other mons. */
+export const isAmongMons = (context: BuildContext, rule: Parameters<typeof concerns>[0]): boolean =>
+  concerns(rule, context.namespace, labelsOf(context, "a"), labelsOf(context, "b"));
 
 /**
  * The limits follow from `mon.count`, not from the present mons: they stay the same while a mon and
@@ -173,14 +183,12 @@ function limitsOf(
 ): Limit[] {
   const { count, allowMultiplePerNode, zones, zoneLabel, stretch } = context.spec.mon;
   const placement = placementOf(context, "mon");
-  const isAmongMons = (rule: Parameters<typeof concerns>[0]) =>
-    concerns(rule, context.namespace, labelsOf(context, "a"), labelsOf(context, "b"));
   const usable = nodes.filter(
     (node) =>
       isSchedulable(node, placement) || mons.some(({ hostname }) => hostname === hostnameOf(node)),
   );
   const spread = requiredSpreadOf(placement)
-    .filter(isAmongMons)
+    .filter((rule) => isAmongMons(context, rule))
     .map(({ topologyKey: label, maxSkew }): Limit => {
       const domains = Math.max(
         1,
@@ -206,7 +214,7 @@ function limitsOf(
       ? []
       : [{ rule: "zones", label: zoneLabel, most: 1, only: stretch.arbiter } as const]),
     ...antiAffinityOf(placement)
-      .filter(isAmongMons)
+      .filter((rule) => isAmongMons(context, rule))
       .map(({ topologyKey: label }): Limit => ({ rule: "podAntiAffinity", label, most: 1 })),
     ...spread,
   ];

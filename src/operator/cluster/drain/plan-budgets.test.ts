@@ -64,6 +64,18 @@ describe("the order in which budgets change", () => {
       [block("node1"), block("node3"), removed(all())],
     ],
     [
+      "a drain starts while another waits",
+      drain("node2"),
+      { ...world([all()]), cordoned: new Set(["node1", "node2"]) },
+      [block("node3"), block("node1"), removed(all())],
+    ],
+    [
+      "a drain ends while another waits",
+      any(0),
+      { ...world([blocked("node1"), blocked("node3")]), cordoned: new Set(["node3"]) },
+      [allow(0), removed(blocked("node3")), removed(blocked("node1"))],
+    ],
+    [
       "then Ceph leaves its data in place",
       drain("node2"),
       world([blocked("node1"), blocked("node3")]),

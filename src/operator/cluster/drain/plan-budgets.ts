@@ -38,6 +38,8 @@ export interface BudgetWorld {
   readonly partlyNoout?: ReadonlySet<string>;
   /** Other buckets that still have the flag from an earlier drain, see `leftOpen`. */
   readonly leftOpen: readonly string[];
+  /** Domains with an OSD on a node that is being drained; none if absent. */
+  readonly cordoned?: ReadonlySet<string>;
 }
 
 /**
@@ -80,6 +82,9 @@ export function openDomain({
  * so that two domains are never open at the same time. It removes `noout` first, and sets it only
  * in a pass that finds the budgets in place: the flag is the operator's only on a domain that the
  * budgets leave open, and the operator never changes another client's flag.
+ *
+ * `kubectl drain` gives up on a Pod that two budgets select. So a cordoned domain gets its budget
+ * last and loses it first, and has two only between two requests, however many domains there are.
  */
 export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetAction[] {
   const { budgets, domains, domainType, noout } = world;
@@ -87,6 +92,7 @@ export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetActi
   const blocking = budgets.filter((budget) => budget.type === "domain");
   const own = [...unblocked(world).filter((domain) => noout.has(domain)), ...world.leftOpen];
   const remove = ({ name, uid }: OsdBudget): BudgetAction => ({ type: "remove", name, uid });
+  const lastIfCordoned = (domain: string) => Number(world.cordoned?.has(domain) === true);
   switch (regime.type) {
     case "asItIs":
       return any !== undefined || blocking.length === 0
@@ -96,13 +102,17 @@ export function planBudgets(regime: DrainRegime, world: BudgetWorld): BudgetActi
       return [
         ...own.map((domain): BudgetAction => ({ type: "unsetNoout", domain })),
         { type: "allowAny", maxUnavailable: regime.maxUnavailable },
-        ...blocking.map(remove),
+        ...blocking
+          .toSorted((a, b) => lastIfCordoned(b.domain) - lastIfCordoned(a.domain))
+          .map(remove),
       ];
     case "domain": {
       const { domain } = regime;
       const isKept = (budget: OsdBudget) =>
         budget.type === "domain" && budget.domainType === domainType && budget.domain !== domain;
-      const others = domains.filter((name) => name !== domain);
+      const others = domains
+        .filter((name) => name !== domain)
+        .sort((a, b) => lastIfCordoned(a) - lastIfCordoned(b));
       const isInPlace =
         budgets.every(isKept) &&
         others.every((name) => budgets.some((b) => b.type === "domain" && b.domain === name));

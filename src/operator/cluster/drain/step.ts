@@ -352,8 +352,21 @@ async function look(
       : await leftOpen({ budgets, domainType: type, deployments, flagged }, () =>
           osdTree(act.ceph, { signal }),
         );
+  const cordoned = new Set(
+    osds.flatMap(({ domain, cordonedSince }) =>
+      cordonedSince === undefined ? [] : (domain ?? []),
+    ),
+  );
   return {
-    seen: { budgets, domains, domainType: type, noout, partlyNoout: partly, leftOpen: left },
+    seen: {
+      budgets,
+      domains,
+      domainType: type,
+      noout,
+      partlyNoout: partly,
+      leftOpen: left,
+      cordoned,
+    },
     osds,
     poolsOverOsds,
   };

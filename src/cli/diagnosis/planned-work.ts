@@ -221,6 +221,18 @@ export function awaitsScheduler(seen: Observed, pod: Pod): boolean {
   );
 }
 
+/** Whether each mon is in quorum, or has just got its node back after a maintenance. */
+export function areMonsReturning(seen: Observed): boolean {
+  const { ceph, deployments, workloads, now } = seen;
+  if (ceph.type !== "answered") return false;
+  const isReturning = (pod: Pod) => awaitsScheduler(seen, pod) || now - scheduledAt(pod) < returnMs;
+  const pods = labelled(workloads.pods, "app", apps.mon);
+  return labelled(deployments, "app", apps.mon)
+    .map(({ metadata }) => metadata.labels?.["mon"] ?? "")
+    .filter((id) => !ceph.health.status.quorum_names.includes(id))
+    .every((id) => labelled(pods, "mon", id).some(isReturning));
+}
+
 /** Whether a daemon's Pod waits for the end of a maintenance, or for the scheduler after it. */
 export const hasDrainedDaemons = (seen: Observed): boolean =>
   seen.pods.some((pod) => drainedNodesOf(seen, pod).length > 0 || awaitsScheduler(seen, pod));

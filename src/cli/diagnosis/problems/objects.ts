@@ -22,6 +22,7 @@ import { aboutObject, saySubjects } from "../../findings/finding.ts";
 import { isRook } from "../../rules/operator.ts";
 import { pathOf } from "../applications/waits.ts";
 import type { Observed } from "../observe.ts";
+import { areMonsReturning } from "../planned-work.ts";
 import { helpToWait, type Problem, patienceMs } from "../problem.ts";
 import { quotedCauses } from "../rook/errors.ts";
 import { unseen } from "../rook/status.ts";
@@ -145,11 +146,12 @@ function unreadyProblem(seen: Observed, group: readonly ObjectState[]): Problem[
   if (first === undefined) return [];
   const { definition, object, reason, message } = first;
   // Ceph's own answer is newer than the status: if the fault lasts, this problem is only its effect
-  const isOutdated = reason in healthReasons && seen.ceph.type === "answered";
+  const isOver = reason in healthReasons && seen.ceph.type === "answered";
+  const isOutdated = isOver || (reason === "MonFailoverBlocked" && areMonsReturning(seen));
   const remedy = isOutdated
     ? ({
         severity: "progress",
-        detail: "Ceph reports this no longer, and the operator has yet to notice",
+        detail: `${isOver ? "Ceph reports this no longer" : "each mon is in quorum or is starting again"}, and the operator has yet to notice`,
         help: [helpToWait],
       } as const)
     : remedyOf(seen, first);

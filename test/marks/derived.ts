@@ -241,6 +241,13 @@ export const derived: readonly Mark[] = [
   },
   {
     place: "ConfigMap",
+    keys: ["jackdaw-witness-rest/reason"],
+    on: "the cluster's namespace, while the witnesses are turned off or the CephCluster is paused",
+    is: "derived",
+    says: "that the mons' [witnesses](../operate/node-loss.md) must not run",
+  },
+  {
+    place: "ConfigMap",
     keys: ["rook-ceph-osds-per-node/*"],
     on: "the cluster's namespace",
     is: "derived",

@@ -39,6 +39,13 @@ export const inputs: readonly Mark[] = [
   },
   {
     place: "annotation",
+    keys: ["ceph.rook.io/witness"],
+    on: "a CephCluster",
+    is: "input",
+    says: "if it is `false`, the mons' [witnesses](../operate/node-loss.md#turn-off-the-witnesses) are off",
+  },
+  {
+    place: "annotation",
     keys: ["ceph.rook.io/abandon-cluster"],
     on: "a CephCluster",
     is: "input",

@@ -16,7 +16,6 @@ The option \`auth_allow_insecure_global_id_reclaim\` lets very old Ceph clients 
 ## The operator's defaults for Ceph's timers
 
 When a daemon stops or a node dies, [reads and writes pause](../start/performance.md#what-applications-feel) until Ceph has noticed the failure. The operator sets the following options to shorten that pause.
-If your hardware never freezes, not even briefly, you can shorten the pause further with [fast failover](../install/profiles.md#fast-failover).
 
 | Section | Option | The operator's value | Ceph's default | What the option shortens | In clusters with more than 100 OSDs |
 | --- | --- | --- | --- | --- | --- |
@@ -28,8 +27,16 @@ If your hardware never freezes, not even briefly, you can shorten the pause furt
 | \`mon\` | \`mds_beacon_mon_down_grace\` | 15 s | 60 s | The time until a dead MDS is replaced while a mon is also down | set |
 | \`mon\` | \`mon_mgr_beacon_grace\` | 15 s | 30 s | The time until a dead mgr is replaced | not set |
 
-To use your own value, set the option in \`cephConfig\`. Avoid setting the option directly in Ceph, because Ceph does not record who set a value. If your value is the same as the operator's value in the table, the operator assumes that it set the value itself, and may remove the value later.
+In a cluster with [witnesses](../operate/node-loss.md), the operator also sets the following options.
 
-Some options in the table work only together, as a group. If a value in your \`cephConfig\` conflicts with one option of a group, the operator also removes its defaults for the other options of that group.
+| Section | Option | The operator's value | Ceph's default | Why | Not set if you have set |
+| --- | --- | --- | --- | --- | --- |
+| \`osd\`, \`mds\`, \`mgr\`, \`client\` | \`mon_client_ping_interval\`, \`mon_client_ping_timeout\` | 1 s, 4 s | 10 s, 30 s | A daemon or a client has left a dead mon when the early election ends | one of the two |
+| \`osd\` | \`osd_pool_default_read_lease_ratio\` | 0.4 | 0.8 | A PG waits at most 8 s for the read lease of a dead OSD. The operator sets this only if all OSDs have the device class \`ssd\` or \`nvme\` | \`osd_heartbeat_grace\` |
+| \`mds\` | \`mds_reconnect_timeout\` | 70 s | 45 s | An earlier failover does not evict clients earlier | \`mds_beacon_grace\` below 15 s |
+
+To use your own value, set the option in \`cephConfig\`. Avoid setting the option directly in Ceph, because Ceph does not record who set a value. If your value is the same as the operator's value in a table, the operator assumes that it set the value itself, and may remove the value later.
+
+Some of these options work only together, as a group. If a value in your \`cephConfig\` conflicts with one option of a group, the operator also removes its defaults for the other options of that group.
 `;
 }

@@ -38,5 +38,10 @@ The operator [keeps no state](../develop/architecture.md#state) between passes, 
 ${section("### Progress", "progress")}
 ${section("### Unfinished work", "unfinished")}
 ${section("### Ownership", "ownership")}
-${section("### Identity", "identity")}`;
+${section("### Identity", "identity")}
+## Votes of the witnesses
+
+While a node is silent, each mon's [witness](../operate/node-loss.md) writes the silent daemons and the time to the config-key \`jackdaw/witness/MON\` in Ceph.
+A vote counts for 2.5 seconds, and the witness removes it afterwards. The operator never reads the votes. If a vote is lost, the failover only takes longer.
+`;
 }

@@ -67,7 +67,6 @@ describe("the manifests", () => {
 
   test.each([
     "cluster.yaml",
-    "cluster-fast-failover.yaml",
     "cluster-test.yaml",
     "second-cluster.yaml",
   ])("the CephCluster in %s can be, and all that it says acts", (name) => {

@@ -36,6 +36,7 @@ import { ensureMgrs } from "./mgr/step.ts";
 import { removeFormerStores } from "./mon/former-stores/step.ts";
 import { ensureProtocols } from "./mon/network/protocols.ts";
 import { ensureMons, placeMons } from "./mon/step.ts";
+import { switchWitnesses } from "./mon/witness/step.ts";
 import type { Observed } from "./observe.ts";
 import { freeLaggyPgs } from "./osd/laggy-pgs.ts";
 import { requireRelease } from "./osd/rollout/require-release.ts";
@@ -122,6 +123,7 @@ export async function reconcileCluster(
   const monInputs = { mons: plan.found, daemons, mayChange };
   const quorum = await run("mons", ensureMons, monInputs, { needs: [plan] });
   const protocols = await run("mon protocols", ensureProtocols, plan.found, { needs: [quorum] });
+  await run("witnesses", switchWitnesses);
   const csi = await run("csi", ensureCsi, { mons, versions });
   const config = await run("ceph config", ensureConfig, { versions });
 

@@ -1,4 +1,5 @@
 import {
+  Deployment,
   missingRight,
   PodDisruptionBudget,
   Secret,
@@ -45,6 +46,7 @@ import type { World } from "./for-steps/world.ts";
 import { inputRemarks } from "./input-remarks.ts";
 import { judgeSpec } from "./judge-spec.ts";
 import { tendMgrKeys } from "./keys/mgr-keys.ts";
+import { doWitnessesRun, pauseWitnesses, switchWitnesses } from "./mon/witness/step.ts";
 import { type Observed, observe } from "./observe.ts";
 import { type ClusterPass, reconcileCluster } from "./reconcile.ts";
 import { reconcileExternal } from "./reconcile-external.ts";
@@ -108,13 +110,20 @@ async function resultOf(
   };
 }
 
-/** The only work on a cluster that a user has paused; see `reopenBudgets`. */
+/** The only work on a cluster that a user has paused: it stops the witnesses, and allows drains. */
 export async function workWhilePaused(holding: Holding<CephCluster>): Promise<Result> {
   const { deps, object, signal, release } = holding;
-  const { namespace, uid } = object.metadata;
-  const budgets = await deps.kube.list(PodDisruptionBudget, { namespace, ownerUid: uid });
-  if (closedBudgets(budgets).length === 0) return {};
+  const own = { namespace: object.metadata.namespace, ownerUid: object.metadata.uid };
+  const hasClosedBudget = closedBudgets(await deps.kube.list(PodDisruptionBudget, own)).length > 0;
+  const hasWitnesses = await doWitnessesRun(
+    deps.kube,
+    object,
+    await deps.kube.list(Deployment, own),
+  );
+  if (!hasClosedBudget && !hasWitnesses) return {};
   const { world, act } = await observe(deps, object, { signal, release });
+  if (hasWitnesses) await pauseWitnesses(world, act);
+  if (!hasClosedBudget) return {};
   await reopenBudgets(world, act);
   return { requeueAfterMs: recheck.refusal };
 }
@@ -238,6 +247,7 @@ async function refuseSpec(
   report(outcome);
   if ((await takeOverRefusal(deps, world.cluster, world.deployments)) === undefined) {
     await run("disruption budgets", reopenBudgets);
+    await run("witnesses", switchWitnesses);
     await run("stuck pods", releaseClusterPods, undefined);
     await run("mgr keys", tendMgrKeys);
   }

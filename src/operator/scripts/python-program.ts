@@ -36,6 +36,11 @@ import starter from "./starter.py";
 import storedReleases from "./stored_releases.py";
 import twoStepRule from "./two_step_rule.py";
 import wipeOsd from "./wipe_osd.py";
+import witness from "./witness.py";
+import witnessCeph from "./witness_ceph.py";
+import witnessConnections from "./witness_connections.py";
+import witnessDecision from "./witness_decision.py";
+import witnessMaps from "./witness_maps.py";
 
 const modules = {
   activate_osd: activateOsd,
@@ -74,6 +79,11 @@ const modules = {
   stored_releases: storedReleases,
   two_step_rule: twoStepRule,
   wipe_osd: wipeOsd,
+  witness,
+  witness_ceph: witnessCeph,
+  witness_connections: witnessConnections,
+  witness_decision: witnessDecision,
+  witness_maps: witnessMaps,
 } as const;
 
 /** The name of a module of the Python package in this folder. */

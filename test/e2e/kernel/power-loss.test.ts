@@ -1,15 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Pod } from "../../../src/library/kube/index.ts";
-import { fastFailoverOptions } from "../../support/fast-failover.ts";
-import { ceph, clusterName } from "../support/ceph-cluster.ts";
-import { eventually, rest } from "../support/eventually.ts";
+import { ceph } from "../support/ceph-cluster.ts";
 import { kernelNode } from "../support/kernel-node.ts";
-import { kubectl, listObjects } from "../support/kubectl.ts";
+import { listObjects } from "../support/kubectl.ts";
 import { namespace } from "../support/operator.ts";
 import { testCluster } from "../support/test-cluster.ts";
+import { whenWitnessesWatch } from "../support/witnessed-cluster.ts";
 import {
   describePauses,
-  slowly,
   startWithVolumes,
   type Written,
   waitUntilWhole,
@@ -47,6 +45,7 @@ async function nodeOfMds(mds: string): Promise<{ number: number; description: st
  */
 async function losePower(title: string): Promise<Written[]> {
   const node = await nodeOfMds(await waitUntilWhole());
+  await whenWitnessesWatch();
   try {
     const written = await whileWriting(title, () => testCluster.setPower(node.number, "off"));
     process.stdout.write(`${title}: ${describePauses(written)}; ${node.description}\n`);
@@ -62,33 +61,6 @@ describe("a kernel's RBD and CephFS volumes lose no write when another node lose
 
   test("with the defaults", async () => {
     const written = await losePower("defaults");
-
-    expect(written.map(({ differing }) => differing)).toEqual([[], []]);
-  });
-
-  test("with the profile for fast failover, which running daemons take", async () => {
-    await waitUntilWhole();
-    const patch = JSON.stringify({ spec: { cephConfig: { global: fastFailoverOptions } } });
-    const cluster = ["-n", namespace, "cephcluster", clusterName];
-    await kubectl(["patch", ...cluster, "--type=merge", "-p", patch]);
-    await eventually(
-      "an OSD has the profile instead of the operator's default",
-      async () => {
-        const option = "osd_heartbeat_interval";
-        expect(await ceph("tell", "osd.0", "config", "get", option)).toEqual({ [option]: "1" });
-      },
-      slowly,
-    );
-    // only one mon has restarted, and mons with different timeouts may never elect a leader
-    await eventually("all mons have the profile's election timeout", async () => {
-      const option = "mon_election_timeout";
-      for (const mon of ["mon.a", "mon.b", "mon.c"])
-        expect(await ceph("tell", mon, "config", "get", option)).toEqual({ [option]: "2.000000" });
-    });
-    // the OSDs' read leases from before last for 16 s
-    await rest(16_000);
-
-    const written = await losePower("profile");
 
     expect(written.map(({ differing }) => differing)).toEqual([[], []]);
   });

@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import type { CephStatus } from "../../../src/operator/ceph/commands/cluster.ts";
 import { defaultOptions } from "../../../src/operator/cluster/config/default-options.ts";
-import { fastFailoverOptions } from "../../support/fast-failover.ts";
 import { run } from "../support/run.ts";
 import slowDaemons from "../support/slow-daemons.py";
 import { top } from "../support/test-cluster.ts";
@@ -21,61 +20,31 @@ interface Starved {
   readonly mdss: Readonly<Record<"before" | "after", Record<string, number>>>;
 }
 
-interface Stall {
-  readonly osdsDown: readonly number[];
-  /** The seconds that the slowest write took. */
-  readonly pause: number;
-}
-
-interface Stalled {
-  readonly ignored: readonly string[];
-  readonly withDefaults: Stall;
-  readonly withProfile: Stall;
-  /** For each stall until the OSD exited, the seconds after which it was marked down. */
-  readonly marks: readonly number[];
-}
-
 const seconds = 900;
 const cluster = { health: { checks: {} }, osdmap: { num_osds: 3 } } as CephStatus;
-const defaults = defaultOptions(cluster, [], []).options;
-const profile = Object.entries(fastFailoverOptions).map(([name, value]) => ({
-  section: "global",
-  name,
-  value,
-}));
+const defaults = defaultOptions(
+  { ...cluster, witnessed: { deviceClasses: ["ssd"] } },
+  [],
+  [],
+).options;
 
-async function play<Seen>(scene: "starve" | "stall"): Promise<Seen> {
-  const script = [slowDaemons, scene, JSON.stringify(defaults), JSON.stringify(profile)];
-  const command = ["sid", "python3", "-c", ...script];
+async function starve(): Promise<Starved> {
+  const command = ["sid", "python3", "-c", slowDaemons, JSON.stringify(defaults)];
   const printed = await run(join(top, "test/cluster/ceph-alone"), command, { seconds });
-  process.stdout.write(`${scene}: ${printed}`);
-  return JSON.parse(printed) as Seen;
+  process.stdout.write(printed);
+  return JSON.parse(printed) as Starved;
 }
 
 test(
   "with the defaults, Ceph takes no daemon on a starved core for dead",
   async () => {
-    const { ignored, waitsPerRun, mgrs, osdsDown, mdss } = await play<Starved>("starve");
+    const { ignored, waitsPerRun, mgrs, osdsDown, mdss } = await starve();
 
     expect(ignored).toEqual([]);
     expect(waitsPerRun).toBeGreaterThan(3);
     expect(Object.values(mgrs).map(({ replaced }) => replaced)).toEqual([[], [], [], []]);
     expect(osdsDown).toEqual([]);
     expect(mdss.after).toEqual(mdss.before);
-  },
-  seconds * 1000,
-);
-
-test(
-  "with the profile for fast failover, a stalled OSD is marked down, and exits at the sixth time",
-  async () => {
-    const { ignored, withDefaults, marks } = await play<Stalled>("stall");
-
-    expect(ignored).toEqual([]);
-    expect(withDefaults.osdsDown).toEqual([]);
-    // Ceph's usual grace alone is 20 s
-    expect(Math.min(...marks)).toBeLessThan(20);
-    expect(marks).toHaveLength(6);
   },
   seconds * 1000,
 );

@@ -1,7 +1,7 @@
 """Slows healthy daemons down, and prints as JSON which of them Ceph takes for dead.
 
-Runs under test/cluster/ceph-alone, and extends that to 3 mons, 3 OSDs, 2 mgrs and 2 MDSs. Its arguments are a scene (`starve` or `stall`),
-and two JSON lists of options: the operator's defaults, and the profile for fast failover. The daemons get the options while they run.
+Runs under test/cluster/ceph-alone, and extends that to 3 mons, 3 OSDs, 2 mgrs and 2 MDSs. Its argument is a JSON list of options:
+the operator's defaults. The daemons get the options while they run.
 """
 import contextlib
 import faulthandler
@@ -117,19 +117,13 @@ def set_options(options: Options) -> list[str]:
     return ignored
 
 
-class Writer(threading.Thread):
-    """Writes ten small objects a second, and keeps the longest time that one write took."""
-
-    pause = 0.0
-
-    def run(self) -> None:
-        pool = admin.open_ioctx("data")
-        while True:
-            for number in range(16):
-                began = time.monotonic()
-                pool.write_full(f"object-{number}", b"x" * 4096)
-                self.pause = max(self.pause, time.monotonic() - began)
-                time.sleep(0.1)
+def keep_writing() -> None:
+    """Writes ten small objects a second."""
+    pool = admin.open_ioctx("data")
+    while True:
+        for number in range(16):
+            pool.write_full(f"object-{number}", b"x" * 4096)
+            time.sleep(0.1)
 
 
 def osds_marked_down(since: int) -> list[int]:
@@ -221,54 +215,12 @@ def starve(defaults: Options) -> dict[str, Any]:
     }
 
 
-def stall(defaults: Options, profile: Options, writer: Writer) -> dict[str, Any]:
-    """An OSD stops for 8 s, with the defaults and with the profile. Then another stalls until it is marked down, again and again."""
-
-    def is_up(osd: int) -> bool:
-        return bool(ask("osd dump")["osds"][osd]["up"])
-
-    def stop_for_8_seconds() -> dict[str, Any]:
-        epoch, pid = ask("osd dump")["epoch"], daemon_pids()["osd.1"]
-        writer.pause = 0
-        os.kill(pid, signal.SIGSTOP)
-        time.sleep(8)
-        os.kill(pid, signal.SIGCONT)
-        time.sleep(10)
-        wait_until(lambda: is_up(1) and are_pgs_clean())
-        return {"osdsDown": osds_marked_down(epoch), "pause": writer.pause}
-
-    set_options(defaults)
-    with_defaults = stop_for_8_seconds()
-    # the operator removes its values that would hide those of the profile
-    for option in defaults:
-        if any(each["name"] == option["name"] for each in profile):
-            ask("config rm", who=option["section"], name=option["name"])
-    ignored = set_options(profile)
-    # the OSDs' read leases from before last for 16 s
-    time.sleep(16)
-    with_profile = stop_for_8_seconds()
-
-    marks = []
-    while pid := daemon_pids().get("osd.2"):
-        began = time.monotonic()
-        os.kill(pid, signal.SIGSTOP)
-        wait_until(lambda: not is_up(2))
-        marks.append(time.monotonic() - began)
-        os.kill(pid, signal.SIGCONT)
-        wait_until(lambda: is_up(2) or "osd.2" not in daemon_pids())
-        # its peers must have heard it once
-        time.sleep(4)
-    return {"ignored": ignored, "withDefaults": with_defaults, "withProfile": with_profile, "marks": marks}
-
-
-def main(scene: str, defaults: Options, profile: Options) -> None:
+def main(defaults: Options) -> None:
     start_cluster()
-    writer = Writer(daemon=True)
-    writer.start()
-    seen = starve(defaults) if scene == "starve" else stall(defaults, profile, writer)
-    print(json.dumps(seen), flush=True)
+    threading.Thread(target=keep_writing, daemon=True).start()
+    print(json.dumps(starve(defaults)), flush=True)
     # librados would wait for the writer
     os._exit(0)
 
 
-main(sys.argv[1], json.loads(sys.argv[2]), json.loads(sys.argv[3]))
+main(json.loads(sys.argv[1]))

@@ -8,6 +8,7 @@ import mgrSh from "../../../src/operator/cluster/mgr/mgr.sh";
 import bindMsgr2Sh from "../../../src/operator/cluster/mon/pod/bind-msgr2.sh";
 import leaveLastSh from "../../../src/operator/cluster/mon/pod/leave-last.sh";
 import monSh from "../../../src/operator/cluster/mon/pod/mon.sh";
+import keepWitnessSh from "../../../src/operator/cluster/mon/witness/keep-witness.sh";
 import osdSh from "../../../src/operator/cluster/osd/osd.sh";
 import placedDeviceSh from "../../../src/operator/cluster/osd/placed-device.sh";
 import restAfterFlappingSh from "../../../src/operator/cluster/osd/rest-after-flapping.sh";
@@ -32,6 +33,7 @@ export const scripts = {
   "bind-msgr2.sh": bindMsgr2Sh,
   "leave-last.sh": leaveLastSh,
   "mon.sh": monSh,
+  "keep-witness.sh": keepWitnessSh,
   "osd.sh": osdSh,
   "placed-device.sh": placedDeviceSh,
   "rest-after-flapping.sh": restAfterFlappingSh,

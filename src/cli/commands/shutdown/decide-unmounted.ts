@@ -86,10 +86,10 @@ export function sortClients(
       there.some((pod) => appsLike(client).includes(appOf(pod) ?? ""));
     const isInside = node !== undefined || there.length > 0;
     // this command is the admin in a mon's Pod, and reaches that mon from an address that only the
-    // network's plugin knows
+    // network's plugin knows; so does a mon's witness, with the key of the mons
     const isOwnSession =
       type === "mon" &&
-      (client.what === "client.admin" || (isInside && ownUsers.test(client.what)));
+      (["client.admin", "mon."].includes(client.what) || (isInside && ownUsers.test(client.what)));
     if (isDaemon || isOwnSession || volumes.some((volume) => isKept(plan, volume, node))) continue;
     // a node may reach Ceph from an address that Kubernetes does not know, and for a lost one no
     // kubelet vouches

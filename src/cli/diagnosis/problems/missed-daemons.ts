@@ -48,7 +48,7 @@ const noticeMs = 60_000;
 /** Milliseconds within which the kubelet of a node that is alive renews its Lease. */
 const renewalMs = 15_000;
 /**
- * Milliseconds for which an MDS may take over a rank. It waits up to 45 s for clients, and its
+ * Milliseconds for which an MDS may take over a rank. It waits up to 70 s for clients, and its
  * replay usually takes seconds.
  */
 const takeoverMs = 120_000;

@@ -185,6 +185,100 @@ describe("the timers for a dead OSD or mgr", () => {
   });
 });
 
+describe("the timers of the witnesses", () => {
+  const ofWitnesses = /ping|lease_ratio|reconnect/;
+  const words = (options: readonly WantedOption[]) =>
+    options
+      .filter((each) => ofWitnesses.test(each.name))
+      .map((each) => `${each.section} ${each.name.replace("mon_client_ping_", "")}=${each.value}`);
+
+  /** The options that the mons have after the operator's changes. */
+  function settle(
+    before: readonly WantedOption[],
+    {
+      hasWitnesses = true,
+      deviceClasses = ["nvme", "ssd"],
+      osds = 3,
+      named = [] as WantedOption[],
+    } = {},
+  ): WantedOption[] {
+    const status = { health: { checks: {} }, osdmap: { num_osds: osds } } as CephStatus;
+    const current = before.map((each) => setting(each.section, each.name, each.value));
+    const witnessed = hasWitnesses ? { deviceClasses } : undefined;
+    const { options, outgrown } = defaultOptions({ ...status, witnessed }, current, named);
+    const isReplaced = (old: WantedOption) =>
+      options.some((each) => each.section === old.section && each.name === old.name);
+    expect(outgrown.filter(isReplaced)).toEqual([]);
+    return [...current.filter((each) => !outgrown.includes(each) && !isReplaced(each)), ...options];
+  }
+
+  const without = settle([], { hasWitnesses: false });
+  const withThem = settle([]);
+
+  test("replace the usual pings, and restore them when the witnesses are turned off", () => {
+    expect(words(settle(without)).sort()).toEqual(
+      [
+        "client interval=1",
+        "client timeout=4",
+        "mds mds_reconnect_timeout=70",
+        "mds interval=1",
+        "mds timeout=4",
+        "mgr interval=1",
+        "mgr timeout=4",
+        "osd interval=1",
+        "osd osd_pool_default_read_lease_ratio=0.4",
+        "osd timeout=4",
+      ].sort(),
+    );
+    expect(words(settle(withThem, { hasWitnesses: false })).sort()).toEqual(words(without).sort());
+  });
+
+  test.each([[["ssd", "hdd"]], [["archive"]], [[]]])(
+    "have no short lease with the device classes %j",
+    (deviceClasses) => {
+      const after = words(settle(withThem, { deviceClasses }));
+
+      expect(words(withThem).filter((each) => !after.includes(each))).toEqual([
+        "osd osd_pool_default_read_lease_ratio=0.4",
+      ]);
+    },
+  );
+
+  test("leave a cluster that grows beyond 100 OSDs", () => {
+    expect(words(settle(withThem, { osds: 101 }))).toEqual(["mds interval=3", "mds timeout=12"]);
+  });
+
+  test.each([
+    ["osd_heartbeat_grace", "osd osd_pool_default_read_lease_ratio=0.4"],
+    ["mds_beacon_grace", "mds mds_reconnect_timeout=70"],
+  ])("give way to a user's %s", (name, removed) => {
+    const after = words(settle(withThem, { named: [setting("global", name, "6")] }));
+
+    expect(words(withThem).filter((each) => !after.includes(each))).toEqual([removed]);
+  });
+
+  test("stay if a user writes the same pings into the spec", () => {
+    const named = [setting("mds", interval, "1"), setting("mds", timeout, "4")];
+    const namesOf = (options: WantedOption[]) => options.map((each) => each.name);
+
+    expect(namesOf(settle(withThem, { named }))).toEqual(namesOf(withThem));
+  });
+
+  test("leave the interval on which a client's timeout relies when the witnesses are turned off", () => {
+    const named = [setting("client", timeout, "8")];
+
+    expect(words(settle(withThem, { named, hasWitnesses: false }))).toContain("client interval=1");
+  });
+
+  test("put no timeout of 4 s beside a user's interval, even one that is the operator's other value", () => {
+    const named = [setting("osd", interval, "3")];
+
+    expect(
+      words(settle(withThem, { named })).filter((each) => each.startsWith("osd timeout")),
+    ).toEqual(["osd timeout=12"]);
+  });
+});
+
 describe("the level of the cluster log", () => {
   const level = "mon_cluster_log_level";
   const status = { health: { checks: {} }, osdmap: { num_osds: 3 } } as CephStatus;

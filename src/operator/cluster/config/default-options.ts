@@ -2,8 +2,16 @@ import { isTrue } from "../../api/shared/is-true.ts";
 import { type CephVersion, knowsClusterLogLevel } from "../../ceph/ceph-version.ts";
 import type { CephStatus } from "../../ceph/commands/cluster.ts";
 import { type ConfigSetting, settingOwner } from "../../ceph/commands/config.ts";
-import { sameValue } from "../../ceph/config-value.ts";
-import { appliesTo, mostOsdsOfSmallCluster, reliesOn, timerGroups } from "./default-timers.ts";
+import {
+  allTimers,
+  appliesTo,
+  isAmong,
+  isInSamePlace,
+  mostOsdsOfSmallCluster,
+  reliesOn,
+  timerGroups,
+  type Witnessed,
+} from "./default-timers.ts";
 import type { WantedOption } from "./wanted-options.ts";
 
 /** The option that lets clients from before Ceph 14.2.20, 15.2.11 and 16.2.1 connect. */
@@ -32,7 +40,10 @@ export interface DefaultOptions {
   readonly awaitsOldClients: boolean;
 }
 
-type ClusterState = Pick<CephStatus, "health" | "osdmap">;
+interface ClusterState extends Pick<CephStatus, "health" | "osdmap"> {
+  /** Absent if the cluster has no witnesses. */
+  readonly witnessed?: Witnessed | undefined;
+}
 
 /**
  * Decides on the defaults, from the options that the mons have (`current`), that the spec names
@@ -63,7 +74,8 @@ export function defaultOptions(
   ];
   const timers = decideTimers(status, current.map(withMaskInSection), [...named, ...inConf]);
   const isOutgrown = (option: WantedOption) =>
-    isAmong(timers.unsuitable, option) && !named.some((each) => isInSamePlace(each, option));
+    timers.isUnsuitable(option) &&
+    ![...named, ...timers.missing].some((each) => isInSamePlace(each, option));
   return {
     options: [...ofMons.filter(({ name }) => monsLack(name)), ...timers.missing],
     outgrown: current.filter((setting) => isOutgrown(withMaskInSection(setting))),
@@ -76,29 +88,33 @@ export function defaultOptions(
  * on it, it is also unsuitable in too large a cluster, and if such a value conflicts with its group.
  */
 function decideTimers(
-  { osdmap }: ClusterState,
+  { osdmap, witnessed }: ClusterState,
   stored: readonly WantedOption[],
   written: readonly WantedOption[],
-): { readonly missing: WantedOption[]; readonly unsuitable: WantedOption[] } {
-  const given = [...stored, ...written];
+): { readonly missing: WantedOption[]; readonly isUnsuitable: (option: WantedOption) => boolean } {
   const isLarge = osdmap.num_osds > mostOsdsOfSmallCluster;
-  const timers = timerGroups.flatMap(({ options }) => options);
-  const ofUsers = given.filter((option) => !isAmong(timers, option));
+  const storedByUsers = stored.filter((option) => !isAmong(allTimers, option));
+  const groups = timerGroups(isLarge ? undefined : witnessed, [...storedByUsers, ...written]);
+  const timers = groups.flatMap(({ options }) => options);
+  const ofUsers = [...storedByUsers, ...written.filter((option) => !isAmong(timers, option))];
   const hidesGlobalValue = ({ name }: WantedOption) =>
     ofUsers.some((option) => option.name === name && appliesTo("global", option));
   // what a user has written in the spec or a ceph.conf stays, even if it equals our value
   const isNeeded = (timer: WantedOption) =>
     [...ofUsers, ...written].some((option) => reliesOn(timer, option));
-  const unsuitable = timerGroups.flatMap(({ options, suitsLargeClusters, conflictsWith }) => {
+  const suitable = groups.flatMap((group) => {
+    const { options, suitsLargeClusters, conflictsWith, isOnlyKeptIfNeeded = false } = group;
     const hasConflict = conflictsWith !== undefined && ofUsers.some(conflictsWith);
     const isTooLarge = isLarge && !suitsLargeClusters;
-    const givesWay = hasConflict || isTooLarge;
-    return options.filter((timer) => hidesGlobalValue(timer) || (givesWay && !isNeeded(timer)));
+    const givesWay = hasConflict || isTooLarge || isOnlyKeptIfNeeded;
+    return options.filter((timer) => !hidesGlobalValue(timer) && (!givesWay || isNeeded(timer)));
   });
+  const isUnsuitable = (option: WantedOption) =>
+    isAmong(allTimers, option) && !isAmong(suitable, option);
+  const staying = [...stored.filter((option) => !isUnsuitable(option)), ...written];
   const hasValue = ({ section, name }: WantedOption) =>
-    given.some((option) => option.name === name && appliesTo(section, option));
-  const missing = timers.filter((timer) => !unsuitable.includes(timer) && !hasValue(timer));
-  return { missing, unsuitable };
+    staying.some((option) => option.name === name && appliesTo(section, option));
+  return { missing: suitable.filter((timer) => !hasValue(timer)), isUnsuitable };
 }
 
 /**
@@ -120,14 +136,4 @@ function hasOldClients({ health }: ClusterState): boolean {
 
 function withMaskInSection(setting: ConfigSetting): WantedOption {
   return { section: settingOwner(setting), name: setting.name, value: setting.value };
-}
-
-function isInSamePlace(one: WantedOption, other: WantedOption): boolean {
-  return one.section === other.section && one.name === other.name;
-}
-
-function isAmong(defaults: readonly WantedOption[], option: WantedOption): boolean {
-  return defaults.some(
-    (each) => isInSamePlace(each, option) && sameValue(each.value, option.value),
-  );
 }

@@ -38,7 +38,7 @@ export function sayOldClients(): string {
 
 /** The event for a timer that has the operator's value, and no longer suits the cluster. */
 export function sayOutgrown({ section, name, value }: WantedOption): string {
-  return `The operator removes its default ${name} = ${Number(value)} from section ${section}, because it does not suit your other options or the number of OSDs; if you want this value, set it in cephConfig.${section}`;
+  return `The operator removes its default ${name} = ${Number(value)} from section ${section}, because it does not suit your other settings or the size of the cluster; if you want this value, set it in cephConfig.${section}`;
 }
 
 function sayRefused({ option, words }: Extract<ConfigProblem, { type: "refused" }>): string {

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { storedValues } from "../../../../test/contract/stored-values.ts";
-import { fastFailoverOptions } from "../../../../test/support/fast-failover.ts";
 import {
   createSettledWorld,
   createTestWorld,
@@ -158,10 +157,27 @@ describe("the operator's defaults", () => {
 });
 
 describe("the defaults for Ceph's timers", () => {
-  const timers = /heartbeat|report_interval|beacon|ping|tick|mon_lease|election_timeout/;
+  const timers = /heartbeat|report_interval|beacon|ping|tick|lease|election_timeout|reconnect/;
 
-  test("give way to the profile for fast failover, and return after the steps of its page", async () => {
-    const world = await clusterWith({});
+  /** The profile for fast failover of 0.6.0. */
+  const fastFailoverOptions = {
+    osd_heartbeat_grace: "6",
+    mds_beacon_grace: "6",
+    mds_beacon_mon_down_grace: "6",
+    mon_mgr_beacon_grace: "6",
+    osd_heartbeat_interval: "1",
+    osd_mon_report_interval: "1",
+    mds_beacon_interval: "1",
+    mgr_tick_period: "1",
+    mon_tick_interval: "1",
+    mon_lease: "2",
+    mon_election_timeout: "2",
+    mon_client_ping_interval: "1",
+    mon_client_ping_timeout: "4",
+  };
+
+  test("give way to the profile for fast failover, and return after the changelog's steps", async () => {
+    const world = await createSettledWorld({ devices: { node1: ["sdb"] } });
     const defaults = await options(world, timers);
     const setConfig = async (cephConfig: object | null) => {
       await world.kube.mergePatch(CephCluster, key, { spec: { cephConfig } });
@@ -174,7 +190,7 @@ describe("the defaults for Ceph's timers", () => {
     expect(places.toSorted()).toEqual(profile.toSorted());
 
     await setConfig(null);
-    const page = readFileSync("docs/install/profiles.md", "utf8");
+    const page = readFileSync("CHANGELOG.md", "utf8");
     for (const name of /for option in ([^;]+);/.exec(page)?.[1]?.match(/\w+/g) ?? [])
       await configRemove(world.ceph.admin(), "global", name);
     await world.settle();

@@ -11,6 +11,7 @@ import {
   configSet,
   settingOwner,
 } from "../../ceph/commands/config.ts";
+import { crushClasses } from "../../ceph/commands/crush.ts";
 import { muteHealth, unmuteHealth } from "../../ceph/commands/health.ts";
 import { optionsInConf } from "../../ceph/conf-options.ts";
 import { missingOptions } from "../../ceph/missing-options.ts";
@@ -24,6 +25,7 @@ import type { StepResult } from "../for-steps/outcome.ts";
 import { blocked, done, notYet } from "../for-steps/outcome.ts";
 import { sayLeftovers } from "../for-steps/say-leftovers.ts";
 import type { Versions } from "../for-steps/versions.ts";
+import { hasWitnesses } from "../for-steps/witnesses.ts";
 import type { World } from "../for-steps/world.ts";
 import { hasExporters } from "../metrics/wants-exporters.ts";
 import { defaultOptions } from "./default-options.ts";
@@ -51,7 +53,10 @@ export async function ensureConfig(
 ): Promise<StepResult<ConfigFindings>> {
   if (world.ceph === undefined) return { outcome: notYet };
   const { status } = world.ceph;
-  const current = await configDump(act.ceph);
+  const [current, deviceClasses] = await Promise.all([
+    configDump(act.ceph),
+    hasWitnesses(world) ? crushClasses(act.ceph) : undefined,
+  ]);
   const { namespace } = world.context;
   // the option only stays longer: an old view of the Deployments must not bring it back
   const hasMode = current.some(({ name }) => name === "rbd_default_map_options");
@@ -70,7 +75,8 @@ export async function ensureConfig(
   const override = await act.kube.get(ConfigMap, { namespace, name: names.override });
   const inConf = optionsInConf(override?.data?.["config"] ?? "");
   const running = versions?.plan.daemons.map(({ version }) => version);
-  const defaults = defaultOptions(status, current, requested, inConf, running);
+  const state = { ...status, witnessed: deviceClasses && { deviceClasses } };
+  const defaults = defaultOptions(state, current, requested, inConf, running);
   const pgTarget =
     versions &&
     (await pgTargetChanges(act.ceph, versions.plan, current, [...requested, ...inConf]));

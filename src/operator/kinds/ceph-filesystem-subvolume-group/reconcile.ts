@@ -180,7 +180,7 @@ async function adjust(
 
 /**
  * Sets all pins, because Ceph keeps a former one next to a new one of another type. Only a mount
- * could read them first. A mount that is killed leaves a session, for which the next MDS waits 45 s.
+ * could read them first. A mount that is killed leaves a session, for which the next MDS waits.
  */
 async function ensurePins({ object }: World, { ceph }: Act): Promise<string> {
   const { filesystemName } = object.spec;

@@ -25,6 +25,7 @@ import { monType } from "../../pods/daemon-types.ts";
 import { monPlacementIn } from "../../pods/placement.ts";
 import { crushName } from "../../storage/crush-name.ts";
 import { clusterExistsKey, initialModulesKey } from "../network/build-endpoints.ts";
+import { witnessParts } from "../witness/build.ts";
 import bindScript from "./bind-msgr2.sh";
 import { dataVolume } from "./claim.ts";
 import leaveLastScript from "./leave-last.sh";
@@ -98,7 +99,7 @@ export function monClaim(
 
 /**
  * The mon's Deployment. Its single container creates the store on its first start and then runs the
- * mon. `isStopped`: it has no Pod.
+ * mon and its witness. `isStopped`: it has no Pod.
  */
 export function monDeployment(
   context: DaemonContext,
@@ -110,6 +111,7 @@ export function monDeployment(
   const keyring = keyringVolume(names.monsKeyring);
   const placement = monPlacementIn(context, mon.zone);
   const isMsgr2Only = mon.port === msgr2Port;
+  const witness = witnessParts();
   return daemonDeployment(context, {
     type: monType,
     id: mon.id,
@@ -135,7 +137,7 @@ export function monDeployment(
       ...nodesOf(context, mon, placement.tolerations),
     },
     addressFlag: "--public-bind-addr",
-    script: `${isMsgr2Only && !spec.network.hostNetwork ? bindScript : ""}${monScript}`,
+    script: `${isMsgr2Only && !spec.network.hostNetwork ? bindScript : ""}${witness.script}${monScript}`,
     container: {
       args: [
         ...daemonFlags({ ...context, isMsgr2Only }, mon.id),
@@ -151,6 +153,7 @@ export function monDeployment(
       env: [
         ...monVariables(context, mon),
         ...(mon.isOnClaim === true ? [{ name: "MON_CLAIM", value: names.mon(mon.id) }] : []),
+        ...witness.env,
       ],
       // where mons may share a node, the successor of a deleted Pod starts at once, and would find
       // the store locked
@@ -169,9 +172,10 @@ export function monDeployment(
           mountPath: `/var/lib/ceph/mon/ceph-${mon.id}`,
           ...(mon.isOnClaim === true ? { subPath: "data" } : {}),
         },
+        witness.mount,
       ],
     },
-    volumes: [keyring.volume, volumeOf(context, mon)],
+    volumes: [keyring.volume, volumeOf(context, mon), witness.volume],
   });
 }
 

@@ -29,6 +29,7 @@ ceph-mon() {
     --mkfs) [ -z "\${MAKES_STORE:-}" ] || mkdir "$5/store.db" ;;
   esac
 }
+keep_witness() { :; }
 exec() { echo "$@" >&2; }
 `;
 
@@ -114,6 +115,7 @@ test("a new cluster's mon has short timeouts for a minute, and then nothing outr
 command exec 3>&2
 sleep() { echo "sleep $1" >&3; slept=$1; }
 python3() { [ "\${slept:-60}" != 60 ] && echo "\${@: -3}" >&3; }
+keep_witness() { echo witness >&3; }
 exec() { wait; echo "$@" >&3; }
 `;
 
@@ -134,6 +136,7 @@ exec() { wait; echo "$@" >&3; }
     "config unset mon_probe_timeout 0.2",
     "config unset mon_election_timeout 0.3",
     "config unset paxos_min_wait 0.01",
+    "witness",
     "ceph-mon --id=a --mgr-initial-modules=",
   ]);
 });
@@ -145,6 +148,7 @@ command exec 3>&2
 timeout() { return 0; }
 sleep() { :; }
 python3() { echo "\${@: -3}" >&3; }
+keep_witness() { echo witness >&3; }
 exec() { wait; echo "$@" >&3; }
 `;
 
@@ -158,7 +162,7 @@ exec() { wait; echo "$@" >&3; }
       ADMIN_SOCKET: "",
       PROGRAMS: withQuorum,
     }),
-  ).toBe("ceph-mon --id=a --mgr-initial-modules=");
+  ).toBe("witness\nceph-mon --id=a --mgr-initial-modules=");
 });
 
 test.each([

@@ -4,7 +4,7 @@
 #   MON_CLAIM: the volume claim with the store; otherwise it is in dataDirHostPath
 #   ADMIN_SOCKET: the script that sends commands to an admin socket
 #   CLUSTER_EXISTS: not empty if the cluster has data that is lost without the mons' maps
-# Arguments: those of ceph-mon. Answer (termination message) if it gives up: a code and its facts, see explain-exit.ts.
+# It needs the function keep_witness. Arguments: those of ceph-mon. Answer (termination message) if it gives up: a code and its facts, see explain-exit.ts.
 set -eu
 store=/var/lib/ceph/mon/ceph-$MON_ID
 keyring=/etc/ceph/keyring-store/keyring
@@ -22,7 +22,7 @@ short_timeouts() {
 }
 
 denied=$(install -d -o ceph -g ceph "$store" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || fail "$denied"
-first=()
+first=() is_founder=
 if [ -e "$store/store.db" ]; then
   key=$(mon_key "$keyring")
   if [ -e "$store/keyring" ] && [ "$(mon_key "$store/keyring")" != "$key" ]; then
@@ -70,12 +70,15 @@ else
   # the mons of a new cluster start at different moments and lose whole timeouts because of that; for their first minute only, they use
   # shorter timeouts. In an existing cluster, this mon is added or has lost its store, and the others have the usual timeouts.
   letters=a,b,c,d,e,f,g,h,i,
-  if [[ $letters == "$MON_MEMBERS",* ]]; then
-    [ -n "${CLUSTER_EXISTS:-}" ] || (
-      until short_timeouts set 2>/dev/null; do sleep 0.1; done
-      sleep 60
-      until short_timeouts unset; do sleep 1; done
-    ) &
-  fi
+  [[ $letters != "$MON_MEMBERS",* || -n ${CLUSTER_EXISTS:-} ]] || is_founder=yes
 fi
+(
+  if [ -n "$is_founder" ]; then
+    until short_timeouts set 2>/dev/null; do sleep 0.1; done
+    sleep 60
+    until short_timeouts unset; do sleep 1; done
+  fi
+  # the witness changes the election timeout too, so it comes second
+  keep_witness
+) &
 exec ceph-mon "$@" ${first[@]+"${first[@]}"}

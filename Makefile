@@ -7,16 +7,10 @@ export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
 STATE := $(or $(CLUSTER_STATE),/var/tmp/testcluster)
 sources = $(shell find src -type f ! -name '*.test.ts' ! -name '*_test.py' ! -name '*.pyc' 2>/dev/null) $(wildcard manifests/*.yaml charts/*/files/value-*.json)
-# tests discard their worlds, and every core has a worker: few, uninterrupted collections cost half as much as V8's defaults
-test_heap = --single-threaded-gc --min-semi-space-size=64 --max-semi-space-size=64 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
-# a plan allocates 50 MB
-crash_heap = $(test_heap) --min-semi-space-size=128 --max-semi-space-size=128
-# jest loads the code again for each file, so V8 would optimize most functions only to discard them; and V8's cache of compiled code would keep all modules of every file alive
-jest_compiler = --no-compilation-cache --no-turbofan --invocation-count-for-maglev=3000 --invocation-count-for-feedback-allocation=40
-# a suite keeps its code for minutes, so V8 may optimize the hottest functions
-suite_compiler = $(jest_compiler) --turbofan --invocation-count-for-turbofan=15000
+# a crash plan allocates 50 MB and then discards its world, so few, uninterrupted collections cost least
+crash_heap = --single-threaded-gc --min-semi-space-size=128 --max-semi-space-size=128 --heap-growing-percent=400 --no-allocation-site-pretenuring --no-incremental-marking --no-flush-bytecode
 # the time limit only ends a test that hangs, so it is long enough for a busy machine
-jest = V8_OPTIONS="$(test_heap) $(suite_compiler)" npm run --silent unit -- --testTimeout=120000
+jest = npm run --silent unit -- --testTimeout=120000
 unit_tests = TEST_PART=$(1) $(jest) --testMatch='**/*.{test,suite}.ts' --filter=$(CURDIR)/test/suites/filter.cjs $(ARGS)
 
 ##@ A first contribution
@@ -137,7 +131,7 @@ mistakes: install ## deletes and renames each object of each default installatio
 
 .PHONY: mutants
 mutants: install ## inserts known bugs, one at a time, and prints which test catches each; ARGS="password gate" runs some of them, SHARE=3 one in three (TURN as for crash; TURN=commit begins with those whose file or test has changed)
-	@V8_OPTIONS="$(test_heap) $(jest_compiler)" node test/crash/mutants.mjs $(ARGS) $(share_options) $(if $(filter commit,$(TURN)),--changed-first)
+	@node test/crash/mutants.mjs $(ARGS) $(share_options) $(if $(filter commit,$(TURN)),--changed-first)
 
 .PHONY: audit
 audit: install ## asks npm's registry for known vulnerabilities of the packages that ship, including the bundled ones

@@ -10,7 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Runs a command as a developer would, without what the npm and the jest of this run have set. */
 function run(command: string, args: readonly string[], path = process.env["PATH"]): string {
-  const isInherited = (name: string) => /^(npm_|JEST_|NODE_OPTIONS$|V8_OPTIONS$)/i.test(name);
+  const isInherited = (name: string) => /^(npm_|JEST_|NODE_OPTIONS$)/i.test(name);
   const env = Object.entries(process.env).filter(([name]) => !isInherited(name));
   const { stdout, stderr } = spawnSync(command, args, {
     env: { ...Object.fromEntries(env), PATH: path, FORCE_COLOR: "0" },

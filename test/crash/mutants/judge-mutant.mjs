@@ -10,7 +10,6 @@ const top = fileURLToPath(new URL("../../..", import.meta.url));
  * turn.
  */
 const longestMs = 180_000;
-const v8Options = process.env.V8_OPTIONS?.split(" ") ?? [];
 
 /**
  * Gives back `judge(mutant)`, which tells by what a mutant is caught: `no fault`, kinds of injected
@@ -88,7 +87,6 @@ export async function createJudge() {
    */
   async function failureOf({ test, named = "" }, edits) {
     const jest = [
-      ...v8Options,
       "--experimental-vm-modules",
       "node_modules/jest/bin/jest.js",
       "--config",

@@ -33,7 +33,7 @@ import type { DaemonView } from "./pods/daemon-view.ts";
 import { dueAt } from "./state/due-at.ts";
 import { isWrite } from "./state/is-write.ts";
 import { observe, storeOf, wasRemoved } from "./state/observe.ts";
-import { gatewayAt, gatewayIds } from "./state/realm-gateways.ts";
+import { gatewayAt, listGateways } from "./state/realm-gateways.ts";
 import { addClient } from "./state/sim-clients.ts";
 import { createSimClusters, type SimClusters } from "./state/sim-clusters.ts";
 import {
@@ -461,7 +461,7 @@ function handle(
     return handler(
       target.type === "namedMon" && prefix === "sessions"
         ? { ...call, command: { prefix, mon: target.name } }
-        : { ...call, gatewayIds: () => gatewayIds(call.state, view) },
+        : { ...call, listGateways: () => listGateways(call.state, view) },
     );
   }
   const osd = call.state.osds.get(target.id);

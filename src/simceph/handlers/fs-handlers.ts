@@ -386,5 +386,6 @@ function infoOf(state: SimState, mds: SimMds): unknown {
     state: `up:${mds.state}`,
     addr: `${hostPort(mds.host, 6801)}/${mds.gid}`,
     join_fscid: preferenceOf(state, mds)?.id ?? -1,
+    ...(mds.laggySince !== undefined && { laggy_since: stamp(mds.laggySince) }),
   };
 }

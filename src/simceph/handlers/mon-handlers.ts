@@ -3,6 +3,7 @@ import { hostPort, msgr1Port, msgr2Port, parseMonHost } from "../../operator/cep
 import { changeMonMap, elect } from "../state/observe.ts";
 import { reportedPgs } from "../state/pg-reports.ts";
 import { pgStates } from "../state/placement-groups.ts";
+import type { GatewayMetadata } from "../state/realm-gateways.ts";
 import { clientTimeouts, heardWithin } from "../state/sim-clients.ts";
 import { healthOf } from "../state/sim-health.ts";
 import {
@@ -158,7 +159,7 @@ export const monTellHandlers: Readonly<SimHandlers> = {
   },
 };
 
-function status({ state, now, gatewayIds }: SimCall): unknown {
+function status({ state, now, listGateways }: SimCall): unknown {
   const osds = [...state.osds.values()];
   const up = osds.filter((osd) => osd.up);
   const total = up.reduce((sum, osd) => sum + osd.sizeKib * 1024, 0);
@@ -207,16 +208,15 @@ function status({ state, now, gatewayIds }: SimCall): unknown {
     servicemap: {
       epoch: 1,
       modified: stamp(state.createdAt),
-      services: servicesOf(gatewayIds?.() ?? []),
+      services: servicesOf(listGateways?.() ?? []),
     },
     progress_events: {},
   };
 }
 
-/** Unlike Ceph's service map, this one drops a silent RGW at once. */
-function servicesOf(gateways: readonly string[]): unknown {
+function servicesOf(gateways: readonly GatewayMetadata[]): unknown {
   if (gateways.length === 0) return {};
-  const daemons = gateways.map((id, index) => [4100 + index, { metadata: { id } }] as const);
+  const daemons = gateways.map((metadata, index) => [4100 + index, { metadata }] as const);
   return { rgw: { daemons: { summary: "", ...Object.fromEntries(daemons) } } };
 }
 

@@ -1,6 +1,6 @@
 import type { CephCommand } from "../../operator/ceph/ceph.ts";
 import { type CephErrno, CephError } from "../../operator/ceph/ceph-error.ts";
-import type { SimGateway } from "../state/realm-gateways.ts";
+import type { GatewayMetadata, SimGateway } from "../state/realm-gateways.ts";
 import type { SimState } from "../state/sim-state.ts";
 
 /** The input of a command's handler. */
@@ -14,8 +14,8 @@ export interface SimCall {
   readonly version: string;
   /** Finds the RGW of any cluster that answers at a URL. */
   readonly gatewayAt?: (url: string) => SimGateway | undefined;
-  /** The RGWs that reach this cluster, each as its user without `client.rgw.`. */
-  readonly gatewayIds?: () => readonly string[];
+  /** The RGWs in this cluster's service map. */
+  readonly listGateways?: () => readonly GatewayMetadata[];
 }
 
 /**

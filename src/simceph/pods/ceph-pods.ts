@@ -1,5 +1,5 @@
 import type { Node, Pod } from "../../library/kube/index.ts";
-import type { PodBehaviour, PodPlan } from "../../library/simkube/index.ts";
+import { isConnected, type PodBehaviour, type PodPlan } from "../../library/simkube/index.ts";
 import type { FakeCeph } from "../fake-ceph.ts";
 import { releaseName } from "../state/sim-state.ts";
 import { prepareClaim, rotatePassphrase } from "./claim-volumes.ts";
@@ -125,6 +125,9 @@ export function cephPods({
         return brokenMon(pod, node, ceph) ?? monPlan(pod, node, { folders, view, ceph, readyMs });
       case "rook-ceph-osd":
         return osdPlan(pod, node, { disks, view, clusterOf, readyMs });
+      case "rook-ceph-mds":
+      case "rook-ceph-rgw":
+        return isConnected(node) ? { type: "serve", readyAfterMs: readyMs } : waitsForMons;
       default:
         return { type: "serve", readyAfterMs: readyMs };
     }
@@ -188,6 +191,12 @@ function versionReport(version: string, hasExporter: boolean): string {
   const tools = hasExporter ? "ceph-crash ceph-exporter" : "ceph-crash";
   return `ceph version ${version} (simulated) ${releaseName(version)} (stable)\ntools: ${tools}\n`;
 }
+
+/** A daemon answers its probe only after the mons have sent it its configuration. */
+const waitsForMons: Readonly<PodPlan> = {
+  type: "unready",
+  warning: { reason: "Unhealthy", message: "Startup probe failed" },
+};
 
 const noExporter: Readonly<PodPlan> = {
   type: "crash",

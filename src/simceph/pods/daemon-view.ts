@@ -22,6 +22,8 @@ import {
 export interface DaemonView {
   /** Pods that can run, by their label `app`. */
   pods(namespace: string, app: string): readonly Pod[];
+  /** The other Pods with that label; none if absent. */
+  silentPods?(namespace: string, app: string): readonly Pod[];
   secret(namespace: string, name: string): Secret | undefined;
   /**
    * Whether the programs of a node reach Ceph, and since which boot; undefined without that Node.
@@ -41,6 +43,12 @@ export interface DaemonView {
 export interface DaemonsAndMounts extends DaemonView {
   configMap(namespace: string, name: string): ConfigMap | undefined;
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
+}
+
+/** Whether a node has its kubelet, but does not reach the other nodes. */
+export function lacksPeers(view: DaemonView, node: string): boolean {
+  const machine = view.machine?.(node);
+  return machine !== undefined && machine.hasKubelet && !machine.isConnected;
 }
 
 const outlivingApps: readonly string[] = ["rook-ceph-mgr", "rook-ceph-mds"];
@@ -88,8 +96,12 @@ export function daemonsIn(kubeStore: KubeStore): DaemonsAndMounts {
     const node = pod.spec?.nodeName ? store.get(NodeKind, { name: pod.spec.nodeName }) : undefined;
     return node !== undefined && isConnected(node) && isReachable(pod, node);
   };
+  const all = (namespace: string, app: string) => [
+    ...(byApp.get(idOf(namespace, app))?.values() ?? []),
+  ];
   return {
-    pods: (namespace, app) => [...(byApp.get(idOf(namespace, app))?.values() ?? [])].filter(runs),
+    pods: (namespace, app) => all(namespace, app).filter(runs),
+    silentPods: (namespace, app) => all(namespace, app).filter((pod) => !runs(pod)),
     secret: (namespace, name) => store.get(SecretKind, { namespace, name }),
     configMap: (namespace, name) => store.get(ConfigMapKind, { namespace, name }),
     claim: (namespace, name) => store.get(PersistentVolumeClaim, { namespace, name }),

@@ -9,14 +9,35 @@ const stoppingMs = 3000;
 /** Milliseconds between two beacons of an MDS. */
 const beaconMs = 4000;
 
-/** Updates the MDSs from their Pods, and assigns ranks to them. */
-export function observeMdss(state: SimState, pods: readonly DaemonPod[], now: number): void {
+/**
+ * Updates the MDSs from their Pods, and assigns ranks to them. An MDS on a node that `lacksPeers`
+ * becomes laggy, and keeps its rank until a standby or an MDS with its name replaces it.
+ */
+export function observeMdss(
+  state: SimState,
+  pods: readonly DaemonPod[],
+  lacksPeers: (node: string) => boolean,
+  now: number,
+): void {
   const { fsMap } = state;
   const isKnown = ({ uid }: DaemonPod) => fsMap.mdss.some((mds) => mds.uid === uid);
   // an authenticated MDS keeps its session if its key is removed
   const running = pods.filter((pod) => pod.ready && (isKnown(pod) || hasKey(state, pod.id)));
-  const gone = fsMap.mdss.filter((mds) => !running.some(({ uid }) => uid === mds.uid));
-  for (const mds of gone) leaveRank(state, mds);
+  const silent = fsMap.mdss.filter((mds) => !running.some(({ uid }) => uid === mds.uid));
+  const laggy = silent.filter(
+    (mds) =>
+      hasRank(mds) && lacksPeers(mds.nodeName ?? "") && !running.some(({ id }) => id === mds.name),
+  );
+  for (const mds of fsMap.mdss) {
+    if (laggy.includes(mds)) mds.laggySince ??= now;
+    else delete mds.laggySince;
+  }
+  const gone = silent.filter((mds) => !laggy.includes(mds));
+  for (const mds of gone) {
+    const filesystem = fsMap.filesystems.get(mds.filesystem ?? "");
+    if (filesystem !== undefined && hasRank(mds)) filesystem.changedAt = now;
+    leaveRank(state, mds);
+  }
   fsMap.mdss = fsMap.mdss.filter((mds) => !gone.includes(mds));
   for (const pod of running) {
     if (isKnown(pod)) continue;
@@ -26,6 +47,7 @@ export function observeMdss(state: SimState, pods: readonly DaemonPod[], now: nu
       name: pod.id,
       uid: pod.uid,
       podName: pod.name,
+      nodeName: pod.nodeName,
       host: pod.host,
       version: pod.version,
       state: "standby",
@@ -39,12 +61,14 @@ export function observeMdss(state: SimState, pods: readonly DaemonPod[], now: nu
   assignRanks(state, now);
 }
 
+const hasRank = ({ rank, state }: SimMds): boolean => rank >= 0 && state !== "standby-replay";
+
 /** Completes finished transitions, and assigns a standby to every rank without an MDS. */
 export function assignRanks(state: SimState, now: number): void {
   const { fsMap } = state;
   for (const mds of fsMap.mdss) {
     if (mds.beaconAt !== undefined && mds.beaconAt <= now) mds.beaconAt = undefined;
-    if (mds.until === undefined || mds.until > now) continue;
+    if (mds.until === undefined || mds.until > now || mds.laggySince !== undefined) continue;
     mds.until = undefined;
     mds.beaconAt = undefined;
     fsMap.epoch += 1;
@@ -101,7 +125,8 @@ export function failRanks(state: SimState, filesystem: SimFilesystem): void {
   for (const mds of state.fsMap.mdss)
     if (mds.filesystem === filesystem.name) leaveRank(state, mds, true);
   state.fsMap.mdss = state.fsMap.mdss.filter(
-    (mds) => mds.filesystem !== undefined || hasKey(state, mds.name),
+    (mds) =>
+      mds.filesystem !== undefined || (hasKey(state, mds.name) && mds.laggySince === undefined),
   );
 }
 
@@ -170,7 +195,7 @@ function dropForAffinity(
 ): SimMds | undefined {
   if (!isSteady(state, filesystem)) return undefined;
   for (const mds of membersOf(state, filesystem)) {
-    if (preferenceOf(state, mds) === filesystem) continue;
+    if (preferenceOf(state, mds) === filesystem || mds.laggySince !== undefined) continue;
     const isActive = mds.state === "active";
     const next = isActive
       ? successorOf(state, filesystem, mds.rank)
@@ -191,9 +216,12 @@ function successorOf(state: SimState, filesystem: SimFilesystem, rank: number): 
 
 function fillRanks(state: SimState, filesystem: SimFilesystem, now: number): void {
   for (const [rank, gid] of filesystem.ranks) {
-    if (gid !== undefined) continue;
+    const holder = state.fsMap.mdss.find((mds) => mds.gid === gid);
+    if (gid !== undefined && holder?.laggySince === undefined) continue;
     const next = successorOf(state, filesystem, rank);
-    if (next !== undefined) take(state, filesystem, next, rank, "replay", now);
+    if (next === undefined) continue;
+    state.fsMap.mdss = state.fsMap.mdss.filter((mds) => mds !== holder);
+    take(state, filesystem, next, rank, "replay", now);
   }
 }
 

@@ -1,6 +1,6 @@
 import { msgr1Port, msgr2Port, parseMonHost } from "../../operator/ceph/mon-host.ts";
 import { type DaemonPod, daemonPods, type SimDaemonType } from "../pods/daemon-pods.ts";
-import type { DaemonView } from "../pods/daemon-view.ts";
+import { type DaemonView, lacksPeers } from "../pods/daemon-view.ts";
 import { type CrushPlace, keepBuckets, placeOf, updatesCrushOnStart } from "./crush-place.ts";
 import { advanceMoves, catchUp, markOsd } from "./data-moves.ts";
 import { assignRanks, observeMdss } from "./mds.ts";
@@ -64,7 +64,8 @@ export function observe(state: SimState, from: Observation): void {
   }
   observeMgrs(state, listedProcesses(state, "mgr", pods("mgr"), now), now);
   observeOsds(state, pods("osd"), now);
-  observeMdss(state, listedProcesses(state, "mds", pods("mds"), now), now);
+  const mdss = listedProcesses(state, "mds", pods("mds"), now);
+  observeMdss(state, mdss, (node) => lacksPeers(view, node), now);
   const pool = mgrPool(state, now);
   if (pool !== undefined) {
     state.poolMax = pool.pool;

@@ -1,4 +1,5 @@
-import type { DaemonView } from "../pods/daemon-view.ts";
+import type { Pod } from "../../library/kube/index.ts";
+import { type DaemonView, lacksPeers } from "../pods/daemon-view.ts";
 import type { SimState } from "./sim-state.ts";
 
 /** A ready RGW, in any cluster. */
@@ -7,6 +8,9 @@ export interface SimGateway {
   readonly realm: string;
   readonly zone: string;
 }
+
+const isReady = ({ status }: Pod): boolean =>
+  status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true;
 
 /**
  * The RGW that answers at a URL: through the name of its Service, or at an endpoint that its own
@@ -18,11 +22,7 @@ export function gatewayAt(
   view: DaemonView,
 ): SimGateway | undefined {
   for (const state of states.toReversed())
-    for (const { metadata, spec, status } of view.pods(state.namespace, "rook-ceph-rgw")) {
-      if (
-        status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") !== true
-      )
-        continue;
+    for (const { metadata, spec } of view.pods(state.namespace, "rook-ceph-rgw").filter(isReady)) {
       const words = (spec?.containers ?? [])
         .flatMap(({ command = [], args = [] }) => [...command, ...args])
         .join(" ");
@@ -41,10 +41,26 @@ export function gatewayAt(
   return undefined;
 }
 
-/** The ids under which the running RGWs of a cluster are in its service map. */
-export function gatewayIds({ namespace }: SimState, view: DaemonView): string[] {
-  return view
+/** An RGW's metadata in the service map. `id` is its user without `client.rgw.`. */
+export interface GatewayMetadata {
+  readonly id: string;
+  readonly pod_name: string;
+}
+
+/**
+ * The RGWs in a cluster's service map. Only a mgr drops a silent RGW, and a real one does so after
+ * a minute. This one drops it at once if its node lacks only its peers, and otherwise when
+ * Kubernetes has noticed the loss of its node.
+ */
+export function listGateways({ namespace, mgrs }: SimState, view: DaemonView): GatewayMetadata[] {
+  const running = view
     .pods(namespace, "rook-ceph-rgw")
-    .filter(({ status }) => status?.containerStatuses?.some(({ state }) => state?.running))
-    .map(({ metadata }) => `${metadata.labels?.["rook_object_store"]?.replaceAll("-", ".")}.a`);
+    .filter(({ status }) => status?.containerStatuses?.some(({ state }) => state?.running));
+  const silent = (view.silentPods?.(namespace, "rook-ceph-rgw") ?? [])
+    .filter(isReady)
+    .filter(({ spec }) => mgrs.length === 0 || !lacksPeers(view, spec?.nodeName ?? ""));
+  return [...running, ...silent].map(({ metadata }) => ({
+    id: `${metadata.labels?.["rook_object_store"]?.replaceAll("-", ".")}.a`,
+    pod_name: metadata.name ?? "",
+  }));
 }

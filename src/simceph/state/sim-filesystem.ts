@@ -74,6 +74,8 @@ export interface SimMds {
   readonly uid: string;
   /** Absent in the clusters that earlier releases have recorded. */
   readonly podName?: string;
+  /** Absent in the same clusters. */
+  readonly nodeName?: string;
   readonly host: string;
   readonly version: string;
   state: "standby" | "standby-replay" | "creating" | "replay" | "active" | "stopping";
@@ -85,6 +87,8 @@ export interface SimMds {
   until: number | undefined;
   /** Its next beacon, if the mons learn only from that which file system it prefers. */
   beaconAt?: number | undefined;
+  /** Since when the mons have missed it, while it keeps its rank. */
+  laggySince?: number | undefined;
 }
 
 export function newFsMap(): SimFsMap {
@@ -101,7 +105,7 @@ export function newFsMap(): SimFsMap {
 
 /** Whether an MDS serves the first rank of the file system: clients can mount it. */
 export function isServed({ mdss }: SimFsMap, filesystem: string): boolean {
-  return mdss.some(
-    (mds) => mds.filesystem === filesystem && mds.rank === 0 && mds.state === "active",
-  );
+  return mdss
+    .filter(({ laggySince }) => laggySince === undefined)
+    .some((mds) => mds.filesystem === filesystem && mds.rank === 0 && mds.state === "active");
 }

@@ -11,7 +11,7 @@ export type Scheduling =
 
 /**
  * Chooses the suitable node with the fewest Pods. Considers the node selector, required node
- * affinity on labels, taints, cordons, required affinity and anti-affinity to Pods, required spread
+ * affinity, taints, cordons, required affinity and anti-affinity to Pods, required spread
  * constraints, host ports, and requests for CPU and memory. A terminating Pod counts for all of
  * these except the spread constraints. Ignores preferences and preemption.
  */
@@ -72,10 +72,13 @@ function selectsNode({ spec }: Pod, node: Node): boolean {
     return false;
   const terms =
     affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  const fields = { metadata: { labels: { "metadata.name": node.metadata.name } } };
   return (
     terms === undefined ||
-    terms.some((term) =>
-      specSelector({ matchExpressions: term.matchExpressions })(node as unknown as SimObject),
+    terms.some(
+      (term) =>
+        specSelector({ matchExpressions: term.matchExpressions })(node as unknown as SimObject) &&
+        specSelector({ matchExpressions: term.matchFields })(fields as unknown as SimObject),
     )
   );
 }

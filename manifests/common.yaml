@@ -187,7 +187,8 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [create, delete, get, list, patch, watch]
   # create: only in a dry run, before a daemon is stopped; patch: the label that tells the active mgr
-  # delete: only the stuck Pod of a removed mon, whose anti-affinity keeps the new mon Pending
+  # delete: the stuck Pod of a removed mon, whose anti-affinity keeps the new mon Pending, and the
+  # Pod of an RGW whose node cannot reach the other nodes
   - apiGroups: [""]
     resources: [pods]
     verbs: [create, delete, list, patch, watch]

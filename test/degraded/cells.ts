@@ -6,7 +6,7 @@ import { CephFilesystem } from "../../src/operator/api/ceph-filesystem/ceph-file
 import { CephNFS } from "../../src/operator/api/ceph-nfs/ceph-nfs.ts";
 import { CephObjectStore } from "../../src/operator/api/ceph-object-store/ceph-object-store.ts";
 import { clusterStatus } from "../../src/operator/ceph/commands/cluster.ts";
-import { filesystemIn, fsDump, isServed } from "../../src/operator/ceph/commands/fs.ts";
+import { isServed } from "../../src/simceph/state/sim-filesystem.ts";
 import { runFor } from "../support/go-back.ts";
 import { keyOf } from "../support/store-objects.ts";
 import type { TestWorld } from "../support/test-world.ts";
@@ -127,8 +127,8 @@ async function outages(world: TestWorld): Promise<string[]> {
     const found = await world.kube.get(kind, keyOf(name));
     return found !== undefined && found.metadata.deletionTimestamp === undefined;
   };
-  const filesystem = filesystemIn(await fsDump(admin), "myfs");
-  const hasMds = filesystem !== undefined && isServed(filesystem.mdsmap);
+  const fsMap = world.ceph.state()?.fsMap;
+  const hasMds = fsMap !== undefined && isServed(fsMap, "myfs");
   const rgws = await readyPods(world, "rgw");
   const hasRgw = rgws.some(({ metadata }) => metadata.labels?.["rgw"] === "my-store");
   const hasNfsServer = (await readyPods(world, "nfs")).length > 0;

@@ -249,7 +249,7 @@ describe("the operator's permissions", () => {
     ["batch/jobs", "create delete list patch watch"],
     ["/nodes", "list watch"],
     // create: only in dry runs, before a daemon is stopped
-    ["/pods", "create list patch watch"],
+    ["/pods", "create delete list patch watch"],
     ["/limitranges", "list"],
     ["/resourcequotas", "list"],
     ["/events", "create get list patch"],

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "@jest/globals";
 import type { Status } from "../../../src/cli/diagnosis/decide.ts";
-import type { Node, Pod } from "../../../src/library/kube/index.ts";
+import type { EndpointSlice, Node, Pod } from "../../../src/library/kube/index.ts";
 import type { FsMap } from "../../../src/operator/ceph/commands/fs.ts";
 import type { MgrStat } from "../../../src/operator/ceph/commands/mgr.ts";
 import { isReady } from "../../../src/operator/daemons/pod/pods.ts";
@@ -24,6 +24,7 @@ import { fuseClient } from "../support/fuse-client.ts";
 import { applyObjects, getObject, kubectl, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
 import { run } from "../support/run.ts";
+import { createS3User, withS3 } from "../support/s3-client.ts";
 import { type NodePart, testCluster, top } from "../support/test-cluster.ts";
 
 const pool = { replicated: { size: 3 }, parameters: { pg_num: "4", pg_autoscale_mode: "off" } };
@@ -31,6 +32,8 @@ const victim = "node3";
 const faultSeconds = 240;
 /** After a loss of power, the only MDS is back in about 70 s. */
 const longestPauseSeconds = 120;
+/** The same on a node that stays Ready, where the operator has to move the MDS and the RGW. */
+const returnSeconds = 180;
 
 const podsOf = (type: string) => listObjects<Pod>(namespace, "pods", `app=rook-ceph-${type}`);
 const isOnVictim = (pod: Pod) => pod.spec?.nodeName === victim;
@@ -109,15 +112,19 @@ async function expectWhole(): Promise<void> {
   // after minutes without a route, connections need minutes to recover
   await eventually("the cluster is whole", attempt, { seconds: 600, everyMs: 3000 });
   await waitForReady();
-  await whenReady(namespace, "cephfilesystem", "myfs");
+  // a spare MDS remains for five minutes
+  await whenReady(namespace, "cephfilesystem", "myfs", 330);
 }
 
-async function watchFault(part: NodePart) {
+/** Checks what must hold within three minutes of a fault's start. */
+type EarlyCheck = () => Promise<unknown>;
+
+async function watchFault(part: NodePart, check?: EarlyCheck) {
   await testCluster.setPart(3, part, "break");
   try {
     const end = rest(faultSeconds * 1000);
     // Kubernetes needs up to a minute to notice, and two more are allowed
-    await rest(170_000);
+    await Promise.all([rest(170_000), check?.()]);
     const early = await eventually("Ceph answers", readMaps);
     const problem = await firstProblem();
     await end;
@@ -129,11 +136,11 @@ async function watchFault(part: NodePart) {
 }
 
 /** Lets a part of the victim fail while clients write, and returns what was to be seen. */
-async function endure(part: NodePart) {
+async function endure(part: NodePart, check?: EarlyCheck) {
   await startClientLoad("blocks", undefined, 0.5);
   await startFileLoad("myfs");
 
-  const during = await watchFault(part);
+  const during = await watchFault(part, check);
   process.stdout.write(`${part}: ${JSON.stringify(during)}\n`);
 
   await expectWhole();
@@ -143,6 +150,46 @@ async function endure(part: NodePart) {
   expect([objects.bad, files.bad]).toEqual([[], []]);
   expect(Math.min(objects.written, files.written)).toBeGreaterThan(0);
   return { ...during, objectPause: objects.longestWrite[0], files };
+}
+
+/** An object store with an object in the bucket `photos`. */
+async function createStoreOnVictim(): Promise<void> {
+  const spec = { metadataPool: pool, dataPool: pool, gateway: { port: 80 } };
+  await onlyOn(victim, async () => {
+    await applyCeph(namespace, "CephObjectStore", "store", spec);
+    await whenReady(namespace, "cephobjectstore", "store", 300);
+  });
+  await createS3User("store");
+  await withS3("store", "echo before >before; s3 mb s3://photos; s3 put before s3://photos/");
+}
+
+async function expectS3Elsewhere(): Promise<void> {
+  const began = Date.now();
+  const isServed = async () => {
+    const slices = await listObjects<EndpointSlice>(
+      namespace,
+      "endpointslices",
+      "kubernetes.io/service-name=rook-ceph-rgw-store",
+    );
+    const ready = slices
+      .flatMap(({ endpoints }) => endpoints ?? [])
+      .filter(({ conditions }) => conditions?.ready);
+    expect(ready.map(({ nodeName }) => nodeName === victim)).toEqual([false]);
+    const script = "s3 put before s3://photos/during >&2; s3 get s3://photos/before -";
+    expect(await withS3("store", script)).toContain("before");
+  };
+  await eventually("another node serves S3", isServed, { seconds: returnSeconds, everyMs: 3000 });
+  process.stdout.write(`S3 is served ${(Date.now() - began) / 1000} s after the cut\n`);
+}
+
+async function expectSpare(): Promise<void> {
+  const isServed = async () => {
+    const { filesystems } = await ceph<FsMap>("fs", "dump");
+    expect(filesystems.flatMap(({ mdsmap }) => Object.values(mdsmap.info))).toMatchObject([
+      { name: "myfs-b", state: "up:active" },
+    ]);
+  };
+  await eventually("a spare MDS serves", isServed, { seconds: returnSeconds, everyMs: 3000 });
 }
 
 describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
@@ -259,14 +306,23 @@ describe("a node with a mgr, the only MDS, a mon and an OSD", () => {
     1_200_000,
   );
 
-  test("has no route to the other nodes: it stays Ready, and jackdaw status names it", async () => {
+  test("has no route to its peers: it stays Ready, and CephFS and S3 return on other nodes", async () => {
+    await createStoreOnVictim();
     await prepareVictim("active");
 
-    const seen = await endure("peers");
+    const seen = await endure("peers", () => Promise.all([expectS3Elsewhere(), expectSpare()]));
 
-    // writes to CephFS may fail: an MDS evicts a client that it has not heard for five minutes
-    expect(seen).toMatchObject({ isNodeReady: true, late: { hasMgr: true } });
+    expect(seen).toMatchObject({ isNodeReady: true, late: { hasMgr: true, mdss: ["up:active"] } });
+    expect(seen.late.mdsEpoch).toBe(seen.early.mdsEpoch);
+    expect(seen.files.errors).toEqual([]);
+    expect(seen.files.longestPause).toBeLessThan(returnSeconds);
     expect(seen.objectPause).toBeLessThan(longestPauseSeconds);
     expect(seen.problem).toContain(victim);
+    // the cluster is whole again, so the spare has gone, with its key
+    expect((await podsOf("mds")).map(({ metadata }) => metadata.labels?.["mds"])).toEqual([
+      "myfs-a",
+    ]);
+    expect(await toolbox(["ceph", "auth", "ls"])).not.toContain("mds.myfs-b");
+    await whenReady(namespace, "cephobjectstore", "store");
   }, 1_200_000);
 });

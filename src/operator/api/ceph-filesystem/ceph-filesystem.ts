@@ -58,10 +58,14 @@ export function standbysOf(filesystem: CephFilesystem): number {
 
 /** Names of all wanted MDSs: `myfs-a`. */
 export function mdsNamesOf(filesystem: CephFilesystem): string[] {
-  return Array.from(
-    { length: ranksOf(filesystem) + standbysOf(filesystem) },
-    (_, index) => `${nameOf(filesystem)}-${daemonLetters(index)}`,
+  return Array.from({ length: ranksOf(filesystem) + standbysOf(filesystem) }, (_, index) =>
+    mdsNameOf(filesystem, index),
   );
+}
+
+/** The name of the nth MDS, from 0. */
+export function mdsNameOf(filesystem: CephFilesystem, index: number): string {
+  return `${nameOf(filesystem)}-${daemonLetters(index)}`;
 }
 
 /**

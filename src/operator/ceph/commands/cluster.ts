@@ -55,8 +55,12 @@ export interface CephStatus {
 }
 
 interface ListedService {
-  /** An RGW's `id` is the name of its user without `client.rgw.`. */
-  readonly metadata?: { readonly id?: string };
+  readonly metadata?: {
+    /** The name of an RGW's user without `client.rgw.`. */
+    readonly id?: string;
+    /** The variable POD_NAME of the process; absent outside Kubernetes. */
+    readonly pod_name?: string;
+  };
 }
 
 type WithServices = Pick<CephStatus, "servicemap">;

@@ -20,6 +20,7 @@ import { mdsType } from "./daemon-type.ts";
 import { type Loan, mdssToKeep } from "./loans.ts";
 import mdsScript from "./mds.sh";
 import type { FilesystemReason } from "./reasons.ts";
+import { avoidNodes, type NewSpares } from "./spare-placement.ts";
 
 /** The MDSs of each CephFilesystem. */
 export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>> = {
@@ -32,6 +33,18 @@ export const mdsDaemons: Readonly<ChildDaemons<CephFilesystem, FilesystemReason>
   keyring: names.keyring,
   deployment: mdsDeployment,
 };
+
+/** The MDSs of the spec, and these spares. */
+export function mdssWith(spares: NewSpares): ChildDaemons<CephFilesystem, FilesystemReason> {
+  return {
+    ...mdsDaemons,
+    ids: (filesystem) => [...mdsNamesOf(filesystem), ...spares.names],
+    deployment: (context, filesystem, mds, image) => {
+      const usual = mdsDeployment(context, filesystem, mds, image);
+      return spares.names.includes(mds) ? avoidNodes(usual, spares.avoided) : usual;
+    },
+  };
+}
 
 /**
  * The Deployment of an MDS. `mds` is its name: `myfs-a`. The context's owner is the CephFilesystem.

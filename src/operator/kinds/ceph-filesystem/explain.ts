@@ -9,6 +9,8 @@ import {
 import { forceDeletion } from "../../api/shared/force-deletion.ts";
 import type { MdsMap } from "../../ceph/commands/fs.ts";
 import { csiGroup } from "../../ceph/commands/subvolume-groups.ts";
+import { explainAway } from "../../daemons/daemon-view.ts";
+import { timeOfDay } from "../../daemons/pod/pods.ts";
 import { sayEndingPod } from "../../daemons/pod/stuck-pods.ts";
 import { command, sayCommand } from "../../daemons/trouble/advice.ts";
 import { sayTroubles, type Trouble } from "../../daemons/trouble/trouble.ts";
@@ -16,8 +18,11 @@ import { type Dependents, sayAllDependents } from "../../reconciler/deletion/dep
 import { sayWithoutMds } from "../../reconciler/health/explain.ts";
 import { sayServedWithout } from "../../reconciler/health/spare-daemons.ts";
 import { counted } from "../../text.ts";
+import { mdsType } from "./daemon-type.ts";
 import type { MdsHold, MdsVersions } from "./decide.ts";
 import type { Loan } from "./loans.ts";
+import type { MdsView } from "./mds-view.ts";
+import { avoidedBy } from "./spare-placement.ts";
 import type { StuckMds } from "./stuck-mdss.ts";
 
 /** Facts to report about a file system. `words` is Ceph's error. */
@@ -135,6 +140,8 @@ export type SurplusFact =
   | { readonly type: "specChanged" }
   /** `words` is Ceph's reason. */
   | { readonly type: "hasRank"; readonly mds: string; readonly words: string }
+  /** It keeps its rank `until` then, in milliseconds since 1970. */
+  | { readonly type: "newSpare"; readonly mds: string; readonly until: number }
   | { readonly type: "ending"; readonly stuck?: StuckMds | undefined };
 
 /** The sentence for surplus MDSs. */
@@ -144,6 +151,22 @@ export function explainSurplus(
   fact: SurplusFact,
 ): string {
   return `Removing surplus MDSs of ${nameOf(filesystem)}: ${left.join(", ")}; ${saySurplus(fact)}`;
+}
+
+/** Why spare MDSs exist, what keeps one from running, and what their removal waits for. */
+export function explainSpares(
+  { object, now }: { readonly object: CephFilesystem; readonly now: number },
+  spares: readonly MdsView[],
+  fact: SurplusFact,
+): string {
+  const nodes = new Set(spares.flatMap(({ found }) => avoidedBy(found)));
+  return [
+    `Spare MDSs of ${nameOf(object)}: ${spares.map(({ name }) => name).join(", ")}, because ${[...nodes].join(", ")} had lost contact with Ceph`,
+    ...spares
+      .filter(({ role }) => role === "none")
+      .flatMap((spare) => explainAway(mdsType, { ...spare, inCeph: undefined }, now) ?? []),
+    saySurplus(fact),
+  ].join("; ");
 }
 
 function saySurplus(fact: SurplusFact): string {
@@ -156,6 +179,8 @@ function saySurplus(fact: SurplusFact): string {
       return "the CephFilesystem has changed";
     case "hasRank":
       return `${fact.mds} still has a rank, and Ceph refuses to stop it: ${fact.words}`;
+    case "newSpare":
+      return `${fact.mds} keeps its rank until ${timeOfDay(fact.until)}, in case the fault returns`;
     case "ending":
       return fact.stuck === undefined ? "they are stopping" : sayStuck(fact.stuck);
   }

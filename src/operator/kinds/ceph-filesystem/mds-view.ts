@@ -18,7 +18,7 @@ export interface MdsView {
   readonly state: string;
   readonly found: Stored<Deployment> | undefined;
   /** Its current Pod; see `currentPod`. */
-  readonly pod: Pod | undefined;
+  readonly pod: Stored<Pod> | undefined;
   /** Whether its Pod has the newest template and is ready, and Ceph lists the MDS. */
   readonly isBack: boolean;
 }

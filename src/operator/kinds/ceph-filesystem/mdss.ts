@@ -13,13 +13,14 @@ import { unsure } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import type { StepResult } from "../../reconciler/pass/steps.ts";
 import { withRejections } from "../../reconciler/pass/with-rejections.ts";
-import { mdsBudget, mdsDaemons } from "./build.ts";
+import { mdsBudget, mdssWith } from "./build.ts";
 import { holdOf, inChangeOrder, type MdsHold, mayMixReleases } from "./decide.ts";
 import { explainLoan, explainLostStandbys, explainMdsHold } from "./explain.ts";
 import { needsSuccessor } from "./loans.ts";
 import { ensureSettings, leftSettings } from "./mds-settings.ts";
 import type { View, World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
+import { findNewSpares } from "./spares.ts";
 import { awayStandbys } from "./standbys.ts";
 
 /**
@@ -45,7 +46,8 @@ export async function ensureMdss(
   const lost = away.flatMap(({ name, trouble }) =>
     trouble === undefined ? [] : [{ name, trouble }],
   );
-  const outcome = await ensureDaemons(world, act, mdsDaemons, {
+  const spares = await findNewSpares(world, act, view);
+  const outcome = await ensureDaemons(world, act, mdssWith(spares), {
     seen: view,
     spare: lost.map(({ name }) => name),
     inCeph: (id) => {

@@ -27,6 +27,11 @@ export const filesystemReasons = {
     helps:
       "if Ceph refuses the change because an MDS has a health warning, fix the cause of the warning. Alternatively, force the change with the command in the message, such as `ceph fs set <name> max_mds 1 --yes-i-really-mean-it`",
   },
+  SpareMDSs: {
+    meaning:
+      "the operator has [added MDSs](../troubleshoot/dead-nodes.md#a-node-is-ready-but-cannot-reach-the-other-nodes), because a node had lost contact with Ceph. All MDSs of the spec run again, and the operator is about to remove the spare MDSs",
+    helps: "–",
+  },
   MDSServesOtherFilesystem: {
     meaning:
       "the file system is missing an MDS, because Ceph has given that MDS to another file system. The message shows which MDS and which file system",

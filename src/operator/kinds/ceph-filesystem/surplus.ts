@@ -4,16 +4,18 @@ import { mdsOkToStop } from "../../ceph/commands/mds.ts";
 import { done, recheck, type StepOutcome, waiting } from "../../reconciler/pass/outcome.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
 import { hasSettled } from "./decide.ts";
-import { explainSurplus, type SurplusFact } from "./explain.ts";
+import { explainSpares, explainSurplus, type SurplusFact } from "./explain.ts";
+import { viewMds } from "./mds-view.ts";
 import type { View, World } from "./observe.ts";
 import type { FilesystemReason } from "./reasons.ts";
 import { mdssLeft, removeMds } from "./remove-mdss.ts";
+import { avoidedBy, keepsRankUntil } from "./spare-placement.ts";
 import { stuckMdss } from "./stuck-mdss.ts";
 
 /**
- * Removes surplus MDSs, once all wanted MDSs run and the surplus ranks have stopped. Standbys are
- * removed at once; an MDS with a rank, in any file system, only when Ceph confirms that another one
- * can take over.
+ * Removes surplus MDSs, which include spares, once all wanted MDSs run and the surplus ranks have
+ * stopped. Standbys are removed at once; an MDS with a rank, in any file system, only when Ceph
+ * confirms that another one can take over.
  */
 export async function removeSurplus(
   world: World,
@@ -28,8 +30,12 @@ export async function removeSurplus(
     (mds) => !wanted.includes(mds) && !view.unmanaged.has(mds),
   );
   if (left.length === 0) return done;
-  const wait = (fact: SurplusFact) =>
-    waiting<FilesystemReason>("ScalingMDSs", explainSurplus(object, left, fact), recheck.settling);
+  const surplus = left.map((mds) => viewMds(mds, view.own, view.pods, view.map));
+  const spares = surplus.filter(({ found }) => avoidedBy(found).length > 0);
+  const wait = (fact: SurplusFact): StepOutcome<FilesystemReason> =>
+    spares.length === 0
+      ? waiting("ScalingMDSs", explainSurplus(object, left, fact), recheck.settling)
+      : waiting("SpareMDSs", explainSpares(world, spares, fact), recheck.slowWork);
   const away = view.mdss.find(({ isBack, name }) => !isBack && !view.unmanaged.has(name));
   if (away !== undefined) return wait({ type: "otherFirst", mds: away.name });
   const mdsmap = view.filesystem?.mdsmap;
@@ -52,6 +58,8 @@ export async function removeSurplus(
     await removeMds(world, act, mds, config);
   const [first] = left.filter((each) => ranked.has(each));
   if (first !== undefined) {
+    const until = keepsRankUntil(surplus.find(({ name }) => name === first)?.found);
+    if (world.now < until) return wait({ type: "newSpare", mds: first, until });
     const verdict = await mdsOkToStop(ceph, [first]);
     if (!verdict.ok) return wait({ type: "hasRank", mds: first, words: verdict.why });
     await removeMds(world, act, first, config);

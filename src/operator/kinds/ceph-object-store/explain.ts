@@ -36,6 +36,13 @@ export type StoreFact =
   | { readonly type: "poolsOfZone"; readonly fields: readonly string[] }
   | { readonly type: "rootInactive"; readonly zone: string }
   | { readonly type: "endingGateways"; readonly stuck?: EndingPod | undefined }
+  /** `missed` are the other daemons of the node that Ceph misses. */
+  | {
+      readonly type: "cutOff";
+      readonly pod: string;
+      readonly node: string;
+      readonly missed: readonly string[];
+    }
   | KeptGateways
   | CertificateEnds;
 
@@ -100,6 +107,8 @@ export function explainStore(store: CephObjectStore, fact: StoreFact): string {
     case "endingGateways":
       if (fact.stuck === undefined) return `Removing the RGWs of ${name}`;
       return `Removing the RGWs of ${name}: Ceph still lists one, and ${sayEndingPod(fact.stuck)}`;
+    case "cutOff":
+      return `The operator has deleted Pod ${fact.pod}, so that Kubernetes replaces it: ${fact.node} is Ready, but Ceph has lost contact with ${fact.missed.length === 0 ? "the RGW" : sayObjects(fact.missed)} there; check the network of ${fact.node}`;
     case "keptGateways":
       return explainKept(store, fact);
     case "certificateEnds":

@@ -34,6 +34,7 @@ import { findJoinedSite } from "../../rgw/joined-site.ts";
 import { ensureZonePools, rootStateOf } from "../../rgw/zone-pools.ts";
 import { hasOldSettings, rgwBudget, rgwDaemons, rgwService } from "./build.ts";
 import { checkCertificate } from "./certificate.ts";
+import { replaceCutOffGateways } from "./cut-off.ts";
 import { explainStore, type StoreFact } from "./explain.ts";
 import { type ServedZone } from "./flags.ts";
 import { readSecrets, type SecretInputs } from "./inputs.ts";
@@ -90,6 +91,15 @@ export async function reconcileStore(
   const admin = adminOpsOf(answers);
 
   const { found: secrets } = await run("secrets", () => readSecrets(act.kube, object));
+  if (deployment !== undefined)
+    await run("cut-off rgws", () =>
+      replaceCutOffGateways(world, act, {
+        deployment,
+        pods: seen.pods,
+        hasAnswered: answers?.type === "answered",
+        canStart: secrets !== undefined && !seen.isOverrideUnreadable,
+      }),
+    );
   if (secrets !== undefined)
     await run("certificate", () => checkCertificate(act.kube, object, world.now));
   await run("service", () => ensureService(world, act, rgws, secrets));

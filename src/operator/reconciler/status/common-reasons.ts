@@ -155,6 +155,12 @@ export const commonEvents = {
     helps:
       "restore the pool's volumes or buckets from a backup. `jackdaw volumes` shows which volumes are missing",
   },
+  RGWCutOff: {
+    type: "Warning",
+    meaning:
+      "the operator has [deleted the Pod of an RGW](../troubleshoot/dead-nodes.md#a-node-is-ready-but-cannot-reach-the-other-nodes), because its node is Ready, but has lost contact with Ceph",
+    helps: "repair the network of the node that the message names",
+  },
   SettingRemoved: {
     type: "Warning",
     meaning:

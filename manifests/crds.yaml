@@ -8656,7 +8656,7 @@ spec:
                       properties:
                         principalName:
                           type: string
-                          description: The service in the servers' principal, `<principalName>/<namespace>-<name>@<realm>`.
+                          description: The service in the servers' principals. Clients ask for `<principalName>/<host>@<realm>`, where `<host>` is the name in their mount command.
                           default: nfs
                         domainName:
                           type: string

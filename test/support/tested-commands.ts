@@ -140,6 +140,24 @@ export const testedCommands: Readonly<Record<string, Readonly<Record<string, str
     "Connect an application": "test/e2e/long/task-pages.test.ts",
     "Delete a store": "test/e2e/long/task-pages.test.ts",
   },
+  "docs/volumes/nfs-kerberos.md": {
+    "Set up the server": "test/e2e/kernel/kerberos.test.ts",
+    "Mount the export with Kerberos": "test/e2e/kernel/kerberos.test.ts",
+    "Replace the keytab, or change SSSD's settings": "test/e2e/kernel/kerberos.test.ts",
+  },
+  "docs/s3/encryption.md": {
+    "Connect the store to Vault": "test/e2e/long/vault.test.ts",
+    "Verify the encryption": "test/e2e/long/vault.test.ts",
+    "Encrypt all new objects of a bucket": "test/e2e/long/vault.test.ts",
+    "Renew or replace the token": "test/e2e/long/vault.test.ts",
+  },
+  "docs/s3/keystone.md": {
+    "Connect the store to Keystone": "test/e2e/long/keystone.test.ts",
+    "Verify the login": "test/e2e/long/keystone.test.ts",
+    "Get S3 keys from Keystone": "test/e2e/long/keystone.test.ts",
+    "Remove a user's access": "test/e2e/long/keystone.test.ts",
+    "Change the password of the RGWs": "test/e2e/long/keystone.test.ts",
+  },
   "docs/s3/integrations.md": {
     COSI: "test/e2e/long/with-cosi.test.ts",
     "Claim a bucket through COSI": "test/e2e/long/with-cosi.test.ts",

@@ -1,17 +1,11 @@
-import { join } from "node:path";
-import { run } from "../support/run.ts";
-import { testCluster, top } from "../support/test-cluster.ts";
-
-async function derive(suite: "sid" | "trixie", tag: string, script: string): Promise<string> {
-  const program = join(top, "test/cluster/derived-image");
-  return (await run(program, [suite, tag, script], { seconds: 900 })).trim();
-}
+import { deriveImage } from "../support/derived-image.ts";
+import { testCluster } from "../support/test-cluster.ts";
 
 /** Each function builds an image from Debian's packages, unless it exists, and gives its tar. */
 export const images = {
   /** PostgreSQL needs a name for its user. */
   postgres: () =>
-    derive(
+    deriveImage(
       "sid",
       "docker.io/jackdaw/postgres:test",
       `add postgresql
@@ -21,14 +15,14 @@ export const images = {
     ),
 
   client: () =>
-    derive("sid", "docker.io/jackdaw/witness:test", "add python3-psycopg2 python3-boto3"),
+    deriveImage("sid", "docker.io/jackdaw/witness:test", "add python3-psycopg2 python3-boto3"),
 
   /**
    * Replaces the nodes' Ceph 18. No module of its mgr can import Debian's bcrypt, so CephFS would
    * have no volumes. Only the dashboard's passwords need that import.
    */
   ceph18: async () =>
-    derive(
+    deriveImage(
       "trixie",
       await testCluster.cephImage("trixie"),
       "sed -i '/^import bcrypt$/d' /usr/share/ceph/mgr/mgr_util.py",

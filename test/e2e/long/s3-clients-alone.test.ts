@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,9 +15,9 @@ import { claimOf, createScene, ready } from "../support/claims-alone.ts";
 import { commandsOf } from "../support/reader.ts";
 import { type RgwAlone, startRgwAlone } from "../support/rgw-alone.ts";
 import { run } from "../support/run.ts";
+import { installS3Programs, s3Programs } from "../support/s3-programs.ts";
 
 const page = "docs/s3/clients.md";
-const clients = join(tmpdir(), "jackdaw-s3-clients");
 const hello = "hello from Ceph\n";
 
 /** The names that the operator gives the RGWs of a store with `hosting`. */
@@ -37,20 +36,6 @@ let alone: RgwAlone;
 let scene: Awaited<ReturnType<typeof createScene>>;
 let home: string;
 
-/** Debian's clients are older than those that users have. */
-async function installClients(): Promise<void> {
-  if (existsSync(join(clients, "bin/restic"))) return;
-  const channel = ["--override-channels", "--channel", "conda-forge"];
-  const packages = ["awscli", "rclone", "restic"];
-  await run(
-    "micromamba",
-    ["create", "--quiet", "--yes", "--prefix", clients, ...channel, ...packages],
-    {
-      seconds: 600,
-    },
-  );
-}
-
 /**
  * Runs commands in the network of the RGW, which leads nowhere else. They get only the variables of
  * a claim's ConfigMap and Secret, with the address of that RGW.
@@ -65,7 +50,7 @@ async function withClaim(claim: string, ...commands: readonly string[]): Promise
     BUCKET_HOST: hostname,
     BUCKET_PORT: port,
     HOME: home,
-    PATH: `${clients}/bin:/usr/bin:/bin`,
+    PATH: `${s3Programs}:/usr/bin:/bin`,
     AWS_EC2_METADATA_DISABLED: "true",
   }).map(([name, value]) => `${name}=${value}`);
   const script = ["cd", ...commandsOf(page, "Before you begin"), ...commands].join("\n");
@@ -77,7 +62,7 @@ const withAws = commandsOf(page, "Copy files with the AWS CLI");
 const withRclone = commandsOf(page, "Copy files with rclone");
 const rcloneThatCreatesBuckets = withRclone.map((each) => each.replace(/.*NO_CHECK_BUCKET.*/, ""));
 
-beforeAll(installClients, 700_000);
+beforeAll(installS3Programs, 700_000);
 
 describe.each([
   ["sid", 20],

@@ -13,6 +13,7 @@ import {
   deployToolbox,
   waitForReady,
 } from "../support/ceph-cluster.ts";
+import { deriveImage } from "../support/derived-image.ts";
 import { eventually } from "../support/eventually.ts";
 import { applyObjects, listObjects } from "../support/kubectl.ts";
 import { namespace, operator } from "../support/operator.ts";
@@ -29,8 +30,7 @@ async function buildSlowImage(): Promise<string> {
   await run("gcc", ["-shared", "-fPIC", "-s", `-DDELAY_MS=${delayMs}`, "-o", library, source]);
   const script = `base64 -d >/usr/lib/slow-fsync.so <<<${await readFile(library, "base64")}
     echo /usr/lib/slow-fsync.so >/etc/ld.so.preload`;
-  const program = join(top, "test/cluster/derived-image");
-  return (await run(program, ["sid", slowImage, script], { seconds: 300 })).trim();
+  return deriveImage("sid", slowImage, script);
 }
 
 /** The answer of the first prepare Job that has ended. */

@@ -23,19 +23,14 @@ export class Reader {
   static async create(program = `'${process.execPath}' '${top}/dist/main.mjs'`): Promise<Reader> {
     const folder = await mkdtemp(join(tmpdir(), "jackdaw-reader-"));
     await mkdir(join(folder, "bin"));
-    await writeFile(
-      join(folder, "bin/kubectl"),
-      `#!/bin/sh\nexec ${testCluster.hyperkube} kubectl "$@"\n`,
-      { mode: 0o755 },
-    );
-    await writeFile(join(folder, "bin/jackdaw"), `#!/bin/sh\nexec ${program} "$@"\n`, {
-      mode: 0o755,
-    });
+    const reader = new Reader(folder);
+    await reader.install("kubectl", `${testCluster.hyperkube} kubectl`);
+    await reader.install("jackdaw", program);
     await symlink(join(testCluster.state, "bin/helm"), join(folder, "bin/helm"));
     for (const name of ["manifests", "charts"])
       await cp(join(top, name), join(folder, name), { recursive: true });
     await useCephOfNodes(join(folder, "manifests"));
-    return new Reader(folder);
+    return reader;
   }
 
   async leave(): Promise<void> {
@@ -43,8 +38,14 @@ export class Reader {
   }
 
   /** Writes a file that a page expects from its reader. */
-  async write(name: string, text: string): Promise<void> {
+  async write(name: string, text: string | Buffer): Promise<void> {
     await writeFile(join(this.folder, name), text);
+  }
+
+  /** Gives the reader a command, which is this command line with the reader's arguments. */
+  async install(name: string, commandLine: string): Promise<void> {
+    const script = `#!/bin/sh\nexec ${commandLine} "$@"\n`;
+    await writeFile(join(this.folder, "bin", name), script, { mode: 0o755 });
   }
 
   /** Edits a manifest in the reader's folder. Throws if it does not contain the text. */

@@ -16,6 +16,10 @@ export interface Vault {
   readonly address: string;
   /** The certificate of its authority. */
   readonly ca: string;
+  /** The variables with which Vault's own client is logged in as root. */
+  readonly env: Readonly<Record<string, string>>;
+  /** The command line of Vault's program, in the network where it reaches the server. */
+  readonly program: readonly string[];
   /** Runs Vault's own client as root. */
   run(args: readonly string[], input?: string): Promise<string>;
   stop(): Promise<void>;
@@ -77,6 +81,8 @@ export async function startVault(): Promise<Vault> {
   return {
     address: env.VAULT_ADDR,
     ca: await readFile(env.VAULT_CACERT, "utf8"),
+    env,
+    program: ["nsenter", ...inControlPlane],
     run: client,
     async stop() {
       server.kill("SIGKILL");

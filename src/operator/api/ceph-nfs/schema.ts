@@ -59,7 +59,7 @@ const kerberos = z
     principalName: z
       .string()
       .describe(
-        "The service in the servers' principal, `<principalName>/<namespace>-<name>@<realm>`.",
+        "The service in the servers' principals. Clients ask for `<principalName>/<host>@<realm>`, where `<host>` is the name in their mount command.",
       )
       .default("nfs"),
     domainName: text("The domain by which the servers map names to ids (idmapd.conf)."),

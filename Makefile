@@ -205,7 +205,7 @@ chaos: ## runs real faults on the real test cluster, during a roll-out and under
 ##@ Measurements
 
 .PHONY: bench
-bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY="rest drain", RUNS=5, OPTIONS=own or fast-failover
+bench: image ## measures bring-up, an idle operator, and the pauses of clients in updates and failures, on 3 nodes; OTHERS=folder compares another operator, ONLY="rest drain", RUNS=5, OPTIONS=own, DEVICE_CLASS=ssd
 	@trap 'test/cluster/cluster down --purge' EXIT; node --disable-warning=ExperimentalWarning test/bench/operators.ts
 
 # bundles a program of the tests, and runs it: $(call run_bundled,FILE,ARGUMENTS)
@@ -217,11 +217,12 @@ measure_soak = $(call bundle,test/bench/soak-operator.ts) && $(call run_bundled,
 measure_commands = $(call run_bundled,test/bench/slow-disks.ts) && $(call run_bundled,test/bench/volumes-io.ts)
 measure_capacity = $(call run_bundled,test/bench/capacity.ts)
 measure_volumes = test/cluster/ceph-alone sid python3 -c "$$(cat test/bench/volume_settings.py)"
+measure_handovers = node --disable-warning=ExperimentalWarning test/bench/mds-handovers.ts $(ARGS)
 measure_curry = $(call run_bundled,test/bench/curry.ts,$(ARGS))
 
 .PHONY: measure
-measure: dist/main.mjs ## runs a small benchmark of docs/develop/measurements.md: WHAT=memory, soak, commands, capacity, volumes or curry
-	$(call check_choice,WHAT,memory soak commands capacity volumes curry)
+measure: dist/main.mjs ## runs a small benchmark of docs/develop/measurements.md: WHAT=memory, soak, commands, capacity, volumes, handovers or curry
+	$(call check_choice,WHAT,memory soak commands capacity volumes handovers curry)
 	@$(measure_$(WHAT))
 
 .PHONY: patterns

@@ -53,6 +53,9 @@ export async function bringUp(configure: (config: CephConfig) => CephConfig): Pr
     node3: [await testCluster.addDisk(3)],
   };
   const cluster = await cephCluster({ mons: 3, mgrs: 2, devices });
+  // the kernel calls the test cluster's disks rotational, so Ceph gives them the class hdd
+  const deviceClass = process.env["DEVICE_CLASS"];
+  if (deviceClass) Object.assign(cluster.spec["storage"] as object, { config: { deviceClass } });
   const cephConfig = configure(cluster.spec["cephConfig"] as CephConfig);
   await rest(5000); // so that the nodes' first syncs and the operator's start are not measured with it
   const usage = await usageOf(await operator.pod());

@@ -17,7 +17,7 @@ export function ourDefaults(config: CephConfig): readonly WantedOption[] {
 }
 
 /**
- * `config` with the options that Jackdaw gives a new cluster. They shorten pauses under any
+ * `config` with the options that Jackdaw gives a new cluster without witnesses. They shorten pauses under any
  * operator, so a fair comparison gives them to all.
  */
 export function withOurDefaults(config: CephConfig): CephConfig {

@@ -1,4 +1,4 @@
-// `make bench-mds`: compares values of one of Ceph's options by how long CephFS pauses when the
+// `make measure WHAT=handovers`: compares values of one of Ceph's options by how long CephFS pauses when the
 // active MDS stops, and by what the standby costs at rest. The values take turns on one Ceph without
 // Kubernetes, so other work on the machine slows all of them alike.
 

@@ -1,6 +1,6 @@
 // `make bench`: runs Jackdaw and other operators of Rook's API in turns, each time on a new
 // cluster, and prints the medians and their ratios. It judges nothing. docs/develop/measurements.md
-// explains OTHERS, ONLY, OPTIONS and RUNS.
+// explains OTHERS, ONLY, OPTIONS, DEVICE_CLASS and RUNS.
 
 import { join } from "node:path";
 import {
@@ -69,7 +69,7 @@ const scenes = new Map<string, readonly Scene[]>([
   ["pauses", [services, ...disturbedBy(disturbances), ...power, lossOfOperator]],
 ]);
 
-/** What the CephCluster gets as `cephConfig`, for each value of OPTIONS. */
+/** What the CephCluster of another operator gets as `cephConfig`, for each value of OPTIONS. */
 const configurations = new Map<string, (config: CephConfig) => CephConfig>([
   ["", withOurDefaults],
   ["own", (config) => config],
@@ -121,10 +121,12 @@ for (let run = 1, wanted = runsAsked(); run <= wanted; run++) {
       inForce.set(contender.name, await optionsInForce());
       return {};
     };
+    // Jackdaw sets its own options, and would take these for a user's, which outrank its witnesses
+    const configured = contender === jackdaw ? (config: CephConfig) => config : configure;
     const all = [
       { title: "the idle machine", measure: idleMachine },
       { title: "the installation", measure: () => install(contender), isNeeded: true },
-      { title: "the bring-up", measure: () => bringUp(configure), isNeeded: true },
+      { title: "the bring-up", measure: () => bringUp(configured), isNeeded: true },
       ...chosen,
       { title: "the list of options", measure: noteOptions },
     ];

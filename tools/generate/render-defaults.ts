@@ -24,6 +24,7 @@ When a daemon stops or a node dies, [reads and writes pause](../start/performanc
 | \`osd\` | \`osd_mon_report_interval\` | 1 s | 5 s | The time until other OSDs report a dead OSD | not set |
 | \`osd\`, \`mgr\` | \`mon_client_ping_interval\`, \`mon_client_ping_timeout\` | 3 s, 12 s | 10 s, 30 s | The time that an OSD or a mgr waits for a dead mon | not set |
 | \`mds\` | \`mon_client_ping_interval\`, \`mon_client_ping_timeout\` | 3 s, 12 s | 10 s, 30 s | The time that an MDS waits for a dead mon | set |
+| \`mds\` | \`mds_replay_interval\` | 0.25 s | 1 s | The time until an MDS in standby-replay takes over. That MDS sends the OSDs 12 instead of 3 requests a second | set |
 | \`mon\` | \`mds_beacon_mon_down_grace\` | 15 s | 60 s | The time until a dead MDS is replaced while a mon is also down | set |
 | \`mon\` | \`mon_mgr_beacon_grace\` | 15 s | 30 s | The time until a dead mgr is replaced | not set |
 

@@ -132,6 +132,12 @@ export function timerGroups(
       suitsLargeClusters: true,
       conflictsWith: (option) => isPingOf("mds", option),
     },
+    // An MDS in standby-replay sleeps this long between two readings of the journal, by default 1 s.
+    // It takes over only when that sleep has ended.
+    {
+      options: [{ section: "mds", name: "mds_replay_interval", value: "0.25" }],
+      suitsLargeClusters: true,
+    },
     // The grace of a dead OSD begins with the first ping that it misses, by default after up to 6 s.
     // After the grace, its peers wait for up to 5 s before they report it.
     {

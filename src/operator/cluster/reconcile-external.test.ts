@@ -414,8 +414,8 @@ describe("export-external", () => {
   });
 
   test.each<[Partial<Export>, string]>([
-    [{ pools: ["imagse"] }, '--pools names "imagse", but the cluster has'],
-    [{ filesystem: "myfs" }, '--filesystem names "myfs", but the cluster has none'],
+    [{ pools: ["imagse"] }, '--pools specifies "imagse", but the cluster has'],
+    [{ filesystem: "myfs" }, '--filesystem specifies "myfs", but the cluster has none'],
   ])("refuses %j", async (flags, message) => {
     await expect(exportCluster(world.ceph.admin(), { ...wanted, ...flags })).rejects.toThrow(
       message,

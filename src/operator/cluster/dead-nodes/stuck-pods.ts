@@ -2,7 +2,7 @@ import { deleteStored, type KubeObject, Pod, type Stored } from "../../../librar
 import { appOf } from "../../daemons/labels.ts";
 import { named } from "../../daemons/lookups.ts";
 import { asIfStaying, podFit } from "../../daemons/pod/pod-fit.ts";
-import { isOverdue } from "../../daemons/pod/stuck-pods.ts";
+import { isStuck } from "../../daemons/pod/stuck-pods.ts";
 import { releaseStuckPods } from "../../reconciler/child-daemons/release-pods.ts";
 import type { Act } from "../for-steps/act.ts";
 import { apps, names } from "../for-steps/names.ts";
@@ -28,9 +28,8 @@ export async function releaseClusterPods(
   const isRemovedMon = (pod: KubeObject) =>
     appOf(pod) === apps.mon && hasLeftMonmap(idOf(pod)) && !hasDeployment(idOf(pod));
   const removed = world.pods.filter(isRemovedMon);
-  const inTheWay = removed.filter(
-    (pod) => isOverdue(pod, world.now) && keepsMonPending(world, pod),
-  );
+  // a kubelet that lives ends the Pod by itself
+  const inTheWay = removed.filter((pod) => isStuck(pod, world) && keepsMonPending(world, pod));
   // its process may still run, but it has no vote, and no other Pod will ever use its store
   for (const pod of inTheWay) await deleteStored(act.kube, Pod, pod, { gracePeriodSeconds: 0 });
   return releaseStuckPods(act, {

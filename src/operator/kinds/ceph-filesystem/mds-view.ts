@@ -70,7 +70,7 @@ function isOfPod({ addr }: MdsInfo, pod: Pod | undefined): boolean {
   );
 }
 
-function roleOf({ state }: MdsInfo): MdsRole {
+export function roleOf({ state }: MdsInfo): MdsRole {
   switch (state) {
     case "up:active":
       return "active";

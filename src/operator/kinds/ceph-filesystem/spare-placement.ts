@@ -3,7 +3,7 @@
 import type { Deployment, Named } from "../../../library/kube/index.ts";
 import { timeOf } from "../../daemons/pod/pods.ts";
 
-/** The spare MDSs to create now, and the nodes on which they must not run. */
+/** The spare MDSs that are to start, and the nodes on which they must not run. */
 export interface NewSpares {
   readonly names: readonly string[];
   readonly avoided: readonly string[];

@@ -131,6 +131,28 @@ describe("a node with MDSs loses its peers", () => {
     expect(scene.serving()).toEqual(["myfs-c"]);
   });
 
+  test("the spare's node loses power: the spare moves", async () => {
+    const scene = await withSpare();
+    const others = ["node1", "node2", "node3", "node5"];
+    await scene.cordon(others, true);
+    await scene.deletePodOf("myfs-b");
+    await scene.run(60);
+    await scene.cordon(others, false);
+
+    scene.setPower("node4", "off");
+    await scene.run(60);
+    // as Kubernetes does when the node is no longer Ready
+    await scene.deletePodOf("myfs-b");
+    await scene.run(120);
+
+    expect(scene.serving()).toEqual(["myfs-b"]);
+    expect(await scene.podsOf("mds")).toContainEqual(
+      expect.objectContaining({
+        spec: expect.objectContaining({ nodeName: expect.stringMatching(/node[125]/) }),
+      }),
+    );
+  });
+
   test("a link that comes and goes does not take the rank from a new spare", async () => {
     const scene = await withSpare();
 
@@ -215,6 +237,17 @@ describe("no spare starts", () => {
     const ready = await world.conditionOf(CephFilesystem, "myfs", "Ready");
     expect(ready).toMatchObject({ reason: "StartingMDSs" });
     expect(await world.names(Deployment)).not.toContain("rook-ceph-mds-myfs-b");
+  });
+
+  test("for an MDS that is too busy with its recovery, on a node without other daemons", async () => {
+    const scene = await withMdssOn("node4");
+
+    scene.setPower("node4", "no-peers");
+    await scene.run(20);
+    for (const mds of scene.world.ceph.state()?.fsMap.mdss ?? []) mds.state = "replay";
+    await scene.run(100);
+
+    expect(await scene.mdss()).toEqual(["myfs-a"]);
   });
 
   test.each(["node3", "node4"])("for an MDS that crashes on %s", async (node) => {

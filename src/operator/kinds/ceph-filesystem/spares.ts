@@ -1,6 +1,6 @@
 // If a node with MDSs loses its peers, and no standby takes over, the operator adds spare MDSs on
 // other nodes. A spare has a name of its own, because two MDSs with one name displace each other.
-// Once its Deployment exists, it is a surplus MDS: nothing changes it, and surplus.ts removes it.
+// Once Ceph hears it, it is a surplus MDS: nothing changes it, and surplus.ts removes it.
 
 import { Node } from "../../../library/kube/index.ts";
 import {
@@ -18,9 +18,9 @@ import {
   shouldHaveJoined,
 } from "../../daemons/silent-nodes.ts";
 import type { Act } from "../../reconciler/pass/pass.ts";
-import { type MdsView, viewMds } from "./mds-view.ts";
+import { type MdsView, mdssOf, roleOf, viewMds } from "./mds-view.ts";
 import type { View, World } from "./observe.ts";
-import type { NewSpares } from "./spare-placement.ts";
+import { avoidedBy, type NewSpares } from "./spare-placement.ts";
 
 /**
  * Milliseconds for which a rank lacks its MDS before it gets a spare. The mons have waited 15 s
@@ -45,15 +45,20 @@ export async function findNewSpares(
     .filter((name) => !view.unmanaged.has(name))
     .map((name) => viewMds(name, view.own, view.pods, view.map))
     .filter(({ role }) => role === "none");
-  const cutOff = unheard.filter((mds) => isCutOff(mds, silent, now));
+  const cutOff = unheard.filter((mds) => isCutOff(mds, view, silent, now));
   const wanted = mdsNamesOf(object);
   const starting = unheard.filter((mds) => !wanted.includes(mds.name) && !cutOff.includes(mds));
+  const unfinished = starting.filter(({ found }) => avoidedBy(found).length > 0);
   const avoided = new Set([
+    ...unfinished.flatMap(({ found }) => avoidedBy(found)),
     ...cutOff.map(nodeOf),
     ...silent.keys().filter((node) => missesSeveral(silent, node)),
   ]);
   return {
-    names: freeNames(object, view, Math.min(lostRanks, cutOff.length) - starting.length),
+    names: [
+      ...unfinished.map(({ name }) => name),
+      ...freeNames(object, view, Math.min(lostRanks, cutOff.length) - starting.length),
+    ],
     avoided: [...avoided].sort(),
   };
 }
@@ -75,10 +80,15 @@ const nodeOf = ({ pod }: MdsView): string => pod?.spec?.nodeName ?? "";
 /**
  * Whether its node explains why the mons do not hear an MDS. An MDS that starts on such a node
  * never becomes ready, and neither does one that crashes. Only other daemons tell the two apart.
+ * So they do for an MDS that recovers its rank: it may be too busy for its beacons, and a spare would
+ * have to begin that recovery again.
  */
-function isCutOff(mds: MdsView, silent: SilentNodes, now: number): boolean {
+function isCutOff(mds: MdsView, { map }: View, silent: SilentNodes, now: number): boolean {
   const hasRun = mds.pod !== undefined && shouldHaveJoined(mds.pod, now);
-  return hasRun ? silent.has(nodeOf(mds)) : missesSeveral(silent, nodeOf(mds));
+  const isRecovering = mdssOf(map).some(
+    (each) => each.name === mds.name && roleOf(each) === "moving",
+  );
+  return hasRun && !isRecovering ? silent.has(nodeOf(mds)) : missesSeveral(silent, nodeOf(mds));
 }
 
 /** The first names after those of the spec that have neither a Deployment nor a Pod. */

@@ -179,6 +179,17 @@ describe("the operator deletes no RGW", () => {
     expect(scene.deletions()).toEqual([]);
   });
 
+  test("beside another one, if the mgr lists neither", async () => {
+    const scene = await withRgwsOn("node4");
+    await scene.addRgwOn("node3", 2);
+    await scene.run(90);
+
+    scene.distort({ listed: none });
+    await scene.run(90);
+
+    expect([await scene.endpoints(), scene.deletions()]).toEqual([["node3", "node4"], []]);
+  });
+
   test("that has started within the last minute", async () => {
     const scene = await withRgwsOn("node4");
 

@@ -91,7 +91,8 @@ function contactWith(pod: Pod, status: CephStatus, now: number): "fine" | "misse
  * The Pods to delete:
  *
  * 1. Ceph hears no mon or OSD of the node, and misses either the RGW or several other daemons there.
- * 2. While another RGW serves, only those that are in the Service.
+ * 2. While another RGW serves, only those that are in the Service, and none if the mgr misses that
+ *    RGW too.
  * 3. Otherwise only if none has answered, because then the mgr's list is wrong. And only if a
  *    successor could run elsewhere, because the present RGW would serve sooner after the repair.
  */
@@ -106,7 +107,10 @@ function chooseGateways(
     if (contact === "fine") return false;
     return contact === "missed" ? silent.has(nodeOf(pod)) : missesSeveral(silent, nodeOf(pod));
   });
-  if (own.some((pod) => isReady(pod) && !cutOff.includes(pod))) return cutOff.filter(isReady);
+  const serving = own.filter((pod) => isReady(pod) && !cutOff.includes(pod));
+  // a list that lacks those too proves nothing
+  if (serving.some((pod) => contactWith(pod, seen.status, seen.now) === "missed")) return [];
+  if (serving.length > 0) return cutOff.filter(isReady);
   if (gateways.hasAnswered || !gateways.canStart) return [];
 
   const { deployment, pods } = gateways;

@@ -41,7 +41,7 @@ export const mutants = [
   ]),
   ...inFile("src/operator/cluster/dead-nodes/stuck-pods.ts", test, [
     ["mon-pod-forced-without-need", "in nobody's way", " && keepsMonPending(world, pod)", ""],
-    ["mon-pod-forced-before-its-time", "grace period", "isOverdue(pod, world.now) && ", ""],
+    ["mon-pod-forced-before-its-time", "grace period", "isStuck(pod, world) && ", ""],
     [
       "mon-pod-forced-in-the-monmap",
       "in its own way",

@@ -169,8 +169,11 @@ describe.each(operatorKinds.map((operatorKind) => [operatorKind.kind.kind, opera
       };
       expect(await condition("Ready")).toMatchObject({ status: "Unknown", ...told });
       expect(await condition("Progressing")).toMatchObject({ status: "False", ...told });
+      // the witnesses of a paused cluster must not act either
+      const ofWitnesses =
+        operatorKind.kind.kind === "CephCluster" ? ["apply ConfigMap jackdaw-witness-rest"] : [];
       expect(done()).toEqual({
-        writes: ["patch status"],
+        writes: ["patch status", ...ofWitnesses],
         commands: [],
         events: [
           { type: "Normal", ...told },

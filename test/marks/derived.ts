@@ -242,7 +242,7 @@ export const derived: readonly Mark[] = [
   {
     place: "ConfigMap",
     keys: ["jackdaw-witness-rest/reason"],
-    on: "the cluster's namespace, while the witnesses are turned off or the CephCluster is paused",
+    on: "the cluster's namespace; the key exists while the witnesses are turned off or the CephCluster is paused",
     is: "derived",
     says: "that the mons' [witnesses](../operate/node-loss.md) must not run",
   },

@@ -65,17 +65,16 @@ describe("the manifests", () => {
     }
   });
 
-  test.each([
-    "cluster.yaml",
-    "cluster-test.yaml",
-    "second-cluster.yaml",
-  ])("the CephCluster in %s can be, and all that it says acts", (name) => {
-    const cluster = (objectsIn(name) as CephCluster[]).find(({ kind }) => kind === "CephCluster");
+  test.each(["cluster.yaml", "cluster-test.yaml", "second-cluster.yaml"])(
+    "the CephCluster in %s can be, and all that it says acts",
+    (name) => {
+      const cluster = (objectsIn(name) as CephCluster[]).find(({ kind }) => kind === "CephCluster");
 
-    expect(validateCluster(cluster?.spec ?? {})).toEqual([]);
-    expect(unsupportedFields(cluster?.spec ?? {})).toEqual([]);
-    expect(clusterSpec.strict().safeParse(cluster?.spec).error).toBeUndefined();
-  });
+      expect(validateCluster(cluster?.spec ?? {})).toEqual([]);
+      expect(unsupportedFields(cluster?.spec ?? {})).toEqual([]);
+      expect(clusterSpec.strict().safeParse(cluster?.spec).error).toBeUndefined();
+    },
+  );
 
   test.each(["cluster.yaml", "cluster-test.yaml", "second-cluster.yaml"])(
     "one daemon of each type of %s, and an MDS, fit a node of 2 cores and 8 GiB",

@@ -107,12 +107,12 @@ class Witness(MapsTest):
         self.assert_spares("mgr.a", "mon.a")
 
     def test_gives_way_to_a_longer_timer_in_any_section_of_ceph_conf(self) -> None:
-        self.conf = '[mds]\n; mds beacon grace = 60\n[osd.3]\n\tosd heartbeat-grace = "60" # for backups\r\n'
+        self.conf = '[mds]\n; mds beacon grace = 60\n[osd.3]\n\t osd heartbeat-grace = "60" # for backups\r\n'
         self.assert_spares("osd.0")
 
     def test_spares_the_whole_node_if_the_next_mds_would_evict_clients_earlier(self) -> None:
         for seconds in "45", "120":
-            self.conf = f"[mds]\nmds_reconnect_timeout = {seconds}"
+            self.conf = f"[mds]\n mds_reconnect_timeout = {seconds}"
             self.assert_spares(*EVERYTHING)
         self.conf = ""
         self.answers["config dump"].pop()

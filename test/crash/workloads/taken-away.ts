@@ -51,7 +51,7 @@ const unmarked =
   (name: string) =>
   (world: CrashWorld): string | undefined => {
     const text = JSON.stringify(mustGet(world, Deployment, name));
-    const left = ["marked", '"2Gi"', "system-cluster-critical"].filter((word) =>
+    const left = ['"marked"', '"2Gi"', "system-cluster-critical"].filter((word) =>
       text.includes(word),
     );
     return left.length === 0 ? undefined : `${name} still has ${left.join(", ")}`;

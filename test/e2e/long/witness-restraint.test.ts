@@ -64,7 +64,18 @@ async function freezeProcesses(): Promise<void> {
 /** Drops packets that arrive at the victim, for a while. */
 async function drop(...match: string[]): Promise<void> {
   const rule = (verb: string) =>
-    testCluster.exec(victim, "iptables", "-w", "-t", "raw", verb, "PREROUTING", ...match, "-jDROP");
+    testCluster.exec(
+      victim,
+      "iptables",
+      "-w",
+      "-t",
+      "raw",
+      verb,
+      "PREROUTING",
+      ...match,
+      "-j",
+      "DROP",
+    );
   await rule("--append");
   await rest(longEnough);
   await rule("--delete");

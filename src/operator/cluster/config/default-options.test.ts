@@ -86,7 +86,9 @@ test.each([
       named,
     );
 
-    const ofFailover = options.filter((each) => each.section === "mds" || each.name === grace);
+    const ofFailover = options.filter(
+      (each) => /^(?:mds|client) mon_/.test(`${each.section} ${each.name}`) || each.name === grace,
+    );
     expect(ofFailover.map((each) => `${each.section} ${each.name}`)).toEqual(set);
     expect(outgrown.map((each) => each.name)).toEqual(removed);
   },

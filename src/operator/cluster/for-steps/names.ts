@@ -12,7 +12,7 @@ export const names = {
   ...sharedNames,
   /** ConfigMap with the number of OSDs on each node. Only this operator uses it. */
   osdsPerNode: "rook-ceph-osds-per-node",
-  /** ConfigMap: while it exists, the mons' witnesses do not run. Only this operator uses it. */
+  /** ConfigMap: while it has a reason, the mons' witnesses do not run. Only this operator uses it. */
   witnessRest: "jackdaw-witness-rest",
   monsKeyring: "rook-ceph-mons-keyring",
   adminKeyring: "rook-ceph-admin-keyring",

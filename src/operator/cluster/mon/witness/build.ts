@@ -39,12 +39,12 @@ export function witnessParts(): {
   };
 }
 
-/** The ConfigMap whose existence stops the witnesses. The reason is for users. */
-export function restConfigMap(context: BuildContext, reason: string): ConfigMap {
+/** The ConfigMap that stops the witnesses while it has a reason. The text is for users. */
+export function restConfigMap(context: BuildContext, reason: string | undefined): ConfigMap {
   return notReloaded({
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: ownedBy(context, names.witnessRest),
-    data: { reason },
+    ...(reason === undefined ? {} : { data: { reason } }),
   });
 }

@@ -5,7 +5,6 @@ import { asNotice } from "../../../reconciler/pass/findings.ts";
 import type { Act } from "../../for-steps/act.ts";
 import { names } from "../../for-steps/names.ts";
 import { done, type StepResult } from "../../for-steps/outcome.ts";
-import { removeOwn } from "../../for-steps/remove-own.ts";
 import { areWitnessesOff, witnessAnnotation } from "../../for-steps/witnesses.ts";
 import type { World } from "../../for-steps/world.ts";
 import { restConfigMap, restVolume } from "./build.ts";
@@ -17,10 +16,9 @@ import { restConfigMap, restVolume } from "./build.ts";
 export async function switchWitnesses(world: World, act: Act): Promise<StepResult<never>> {
   const { cluster, context } = world;
   if (!areWitnessesOff(cluster)) {
-    await removeOwn(world, act, ConfigMap, {
-      namespace: context.namespace,
-      name: names.witnessRest,
-    });
+    // the operator may not delete ConfigMaps, so an empty one remains
+    if (await areResting(act.kube, context.namespace))
+      await act.apply(ConfigMap, restConfigMap(context, undefined));
     return { outcome: done };
   }
   await act.apply(ConfigMap, restConfigMap(context, `the annotation ${witnessAnnotation}`));
@@ -40,10 +38,12 @@ export async function doWitnessesRun(
 ): Promise<boolean> {
   const hasWitness = ({ spec }: Deployment) =>
     spec?.template.spec?.volumes?.some(({ name }) => name === restVolume) === true;
-  return (
-    deployments.some(hasWitness) &&
-    (await kube.get(ConfigMap, { namespace, name: names.witnessRest })) === undefined
-  );
+  return deployments.some(hasWitness) && !(await areResting(kube, namespace));
+}
+
+async function areResting(kube: KubeReader, namespace: string): Promise<boolean> {
+  const found = await kube.get(ConfigMap, { namespace, name: names.witnessRest });
+  return found?.data?.["reason"] !== undefined;
 }
 
 /** Stops the witnesses of a cluster that a user has paused. */

@@ -37,6 +37,7 @@ import {
   endpointsConfigMap,
 } from "../../src/operator/cluster/mon/network/build-endpoints.ts";
 import { monClaim, monDeployment, monService } from "../../src/operator/cluster/mon/pod/build.ts";
+import { restConfigMap } from "../../src/operator/cluster/mon/witness/build.ts";
 import { osdDeployment, osdsPerNode } from "../../src/operator/cluster/osd/build.ts";
 import { claimJob, osdClaim } from "../../src/operator/cluster/osd/claims/build.ts";
 import { passphraseSecret } from "../../src/operator/cluster/osd/claims/passphrase.ts";
@@ -189,6 +190,8 @@ export const builtObjects: BuiltObjects = {
   "mon-service": built(monService, plain, mon),
   "mon-service-that-was-lost": built(monService, plain, mon, mon.address),
   "mon-service-rich": built(monService, rich, newMon),
+  "witness-rest": built(restConfigMap, plain, "the annotation ceph.rook.io/witness"),
+  "witness-rest-ended": built(restConfigMap, plain, undefined),
   "mon-config-secret": built(configSecret, plain, [mon], { exists: false }),
   "mon-config-secret-rich": built(configSecret, rich, mons, { exists: true }),
   "mon-endpoints": built(endpointsConfigMap, plain, [mon], {

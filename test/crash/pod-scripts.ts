@@ -18,6 +18,7 @@ export const podPrograms: Readonly<Record<string, string>> = Object.fromEntries(
       "rotate_passphrase",
       "stored_releases",
       "wipe_osd",
+      "witness",
     ] as const
   ).map((main) => [`${main}.py`, pythonProgram(main)]),
 );

@@ -1,5 +1,6 @@
 import type { CephFilesystem } from "../../../src/operator/api/ceph-filesystem/ceph-filesystem.ts";
 import { mdsBudget, mdsDeployment } from "../../../src/operator/kinds/ceph-filesystem/build.ts";
+import { avoidNodes } from "../../../src/operator/kinds/ceph-filesystem/spare-placement.ts";
 import { buildContexts } from "../../builders/build-contexts.ts";
 import { type BuiltObjects, built, image } from "../../builders/built.ts";
 
@@ -49,6 +50,11 @@ export const objects: BuiltObjects = {
     image,
   ),
   "mds-deployment-rich": built(mdsDeployment, ofFilesystem(rich), richFilesystem, "myfs-a", image),
+  "mds-deployment-spare": built(
+    avoidNodes,
+    mdsDeployment(ofFilesystem(plain), filesystem, "myfs-b", image),
+    ["node3"],
+  ),
   "mds-budget": built(mdsBudget, ofFilesystem(plain), filesystem),
   "mds-budget-without-standbys": built(mdsBudget, ofFilesystem(plain), richFilesystem),
 };

@@ -12,13 +12,16 @@ const program = lazyProgram("witness");
 export const restVolume = "witness-rest";
 const restFolder = "/var/lib/ceph/witness-rest";
 
-/** What a mon's Pod needs for its witness. `script` defines the shell function `keep_witness`. */
-export function witnessParts(): {
-  script: string;
-  env: EnvVar[];
-  volume: Volume;
-  mount: VolumeMount;
-} {
+/** What a mon's Pod needs for its witness. */
+interface WitnessParts {
+  /** Defines the shell function `keep_witness`. */
+  readonly script: string;
+  readonly env: readonly EnvVar[];
+  readonly volume: Volume;
+  readonly mount: VolumeMount;
+}
+
+export function witnessParts(): WitnessParts {
   const keyOf = (name: string, key: string) => ({
     configMap: { name, optional: true, items: [{ key, path: name }] },
   });

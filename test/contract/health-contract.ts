@@ -59,7 +59,7 @@ export function healthContract(subject: () => HealthSubject): void {
     expect(problem?.evidence).toEqual([
       expect.stringMatching(/^mon\.a has \d\d% avail$/),
       expect.stringMatching(
-        /^mon\.a: node node\d, Pod rook-ceph-mon-a-\S+, folder \/var\/lib\/rook\/mon-a/,
+        /^mon\.a: node node\d, Pod rook-ceph-mon-a-\S+, directory \/var\/lib\/rook\/mon-a/,
       ),
     ]);
     await subject().fillMonDisk(false);

@@ -29,6 +29,7 @@ test.each([
 
 const interval = "mon_client_ping_interval";
 const timeout = "mon_client_ping_timeout";
+const multiple = "mon_client_hunt_interval_max_multiple";
 const grace = "mds_beacon_mon_down_grace";
 const setting = (section: string, name: string, value: string) => ({
   ...option(value, section),
@@ -36,14 +37,14 @@ const setting = (section: string, name: string, value: string) => ({
 });
 const ownInterval = setting("mds", interval, "3.000000");
 const ownTimeout = setting("mds", timeout, "12.000000");
-const own = [ownInterval, ownTimeout, setting("mon", grace, "15")];
+const own = [setting("mds", multiple, "3"), ownInterval, ownTimeout, setting("mon", grace, "15")];
 
 test.each([
   [
     "sets its options, and none for clients",
     [],
     [],
-    [`mds ${interval}`, `mds ${timeout}`, `mon ${grace}`],
+    [`mds ${multiple}`, `mds ${interval}`, `mds ${timeout}`, `mon ${grace}`],
     [],
   ],
   ["keeps them", own, [], [], []],
@@ -51,14 +52,14 @@ test.each([
     "sets the rest after an interruption",
     [ownTimeout],
     [],
-    [`mds ${interval}`, `mon ${grace}`],
+    [`mds ${multiple}`, `mds ${interval}`, `mon ${grace}`],
     [],
   ],
   [
     "keeps a user's grace",
     [setting("global", grace, "60")],
     [],
-    [`mds ${interval}`, `mds ${timeout}`],
+    [`mds ${multiple}`, `mds ${interval}`, `mds ${timeout}`],
     [],
   ],
   ["sets none beside a user's pings", [setting("global", timeout, "60.000000")], [], [], []],
@@ -67,14 +68,14 @@ test.each([
     [...own, setting("mds.myfs-a", interval, "20.000000")],
     [],
     [],
-    [interval, timeout, grace],
+    [multiple, interval, timeout, grace],
   ],
   [
     "removes none that the spec replaces",
     own,
     [setting("mds", timeout, "60")],
     [],
-    [interval, grace],
+    [multiple, interval, grace],
   ],
   ["does not mind the pings of clients", own, [setting("client", timeout, "60")], [], []],
 ])(
@@ -96,8 +97,13 @@ test.each([
 
 describe("the timers for a dead OSD or mgr", () => {
   const reports = ["osd osd_heartbeat_interval 2", "osd osd_mon_report_interval 1"];
-  const osdPings = [`osd ${interval} 3`, `osd ${timeout} 12`];
-  const mgrFailover = [`mgr ${interval} 3`, `mgr ${timeout} 12`, "mon mon_mgr_beacon_grace 15"];
+  const osdPings = [`osd ${multiple} 3`, `osd ${interval} 3`, `osd ${timeout} 12`];
+  const mgrFailover = [
+    `mgr ${multiple} 3`,
+    `mgr ${interval} 3`,
+    `mgr ${timeout} 12`,
+    "mon mon_mgr_beacon_grace 15",
+  ];
   const all = [...reports, ...osdPings, ...mgrFailover];
 
   function parse(line: string): ConfigSetting {
@@ -138,6 +144,8 @@ describe("the timers for a dead OSD or mgr", () => {
     ["global mon_mgr_beacon_grace 60", ["mon mon_mgr_beacon_grace 15"]],
     [`osd.3 ${interval} 20`, osdPings],
     [`mgr.a ${timeout} 60`, mgrFailover],
+    ["osd mon_client_hunt_interval 20", osdPings],
+    [`global ${multiple} 10`, [...osdPings, ...mgrFailover]],
     [`global ${timeout} 60`, [...osdPings, ...mgrFailover]],
     ["mgr mgr_tick_period 10", mgrFailover],
     ["global mgr_tick_period 1m", mgrFailover],
@@ -176,7 +184,7 @@ describe("the timers for a dead OSD or mgr", () => {
     const chosen = `osd ${timeout} 12`;
 
     expect(decide(101, osdPings, [chosen]).removed).toEqual([]);
-    expect(decide(101, [], [], [chosen]).set).toEqual([`osd ${interval} 3`]);
+    expect(decide(101, [], [], [chosen]).set).toEqual([`osd ${multiple} 3`, `osd ${interval} 3`]);
   });
 
   test("are not set beside a value for some OSDs, and no value with a mask is removed", () => {
@@ -233,6 +241,20 @@ describe("the timers of the witnesses", () => {
       ].sort(),
     );
     expect(words(settle(withThem, { hasWitnesses: false })).sort()).toEqual(words(without).sort());
+  });
+
+  test.each([
+    ["with witnesses", withThem],
+    ["without them", without],
+    ["in a large cluster", settle(withThem, { osds: 101 })],
+  ])("end each search for a mon before the timeout of pings: %s", (_, options) => {
+    const timeouts = options.filter(({ name }) => name === timeout);
+    const longestSearch = (section: string) =>
+      3 * Number(options.find((each) => each.section === section && each.name === multiple)?.value);
+
+    expect(timeouts).not.toEqual([]);
+    for (const { section, value } of timeouts)
+      expect(longestSearch(section)).toBeLessThan(Number(value));
   });
 
   test.each([[["ssd", "hdd"]], [["archive"]], [[]]])(

@@ -32,26 +32,38 @@ export function isAmong(defaults: readonly WantedOption[], option: WantedOption)
   );
 }
 
-/** How soon a daemon or a client leaves a silent mon. By default it takes over 30 s. */
-function pings(section: string, interval: string, timeout: string): WantedOption[] {
+/**
+ * How soon a daemon or a client leaves a silent mon. By default it takes over 30 s.
+ *
+ * After a reconnection, Ceph sends no ping until its search for a mon would have ended: 3 s times
+ * a multiple that grows with each search. If that is longer than the timeout, the daemon leaves the
+ * new mon too, and so on for ever. So `mostMultiple` keeps the search shorter than the timeout.
+ */
+function pings(
+  section: string,
+  { mostMultiple, interval, timeout }: Record<"mostMultiple" | "interval" | "timeout", string>,
+): WantedOption[] {
   return [
+    { section, name: "mon_client_hunt_interval_max_multiple", value: mostMultiple },
     { section, name: "mon_client_ping_interval", value: interval },
     { section, name: "mon_client_ping_timeout", value: timeout },
   ];
 }
 
 /** With these, a daemon has left a dead mon when Ceph's own election ends. */
-const promptPings = (section: string) => pings(section, "3", "12");
+const promptPings = (section: string) =>
+  pings(section, { mostMultiple: "3", interval: "3", timeout: "12" });
 
 /** With these, it has left when a witness's election ends. A false alarm costs one reconnection. */
-const witnessPings = (section: string) => pings(section, "1", "4");
+const witnessPings = (section: string) =>
+  pings(section, { mostMultiple: "1", interval: "1", timeout: "4" });
 
 /**
- * Beside a user's pings, our timeout may be shorter than the interval, and our grace too short for
- * a daemon that has lost its mon.
+ * Beside a user's pings, our timeout may be shorter than the interval or the search, and our grace
+ * too short for a daemon that has lost its mon.
  */
 function isPingOf(daemons: string, option: WantedOption): boolean {
-  return appliesTo(daemons, option) && option.name.startsWith("mon_client_ping_");
+  return appliesTo(daemons, option) && /^mon_client_(?:ping_|hunt_interval)/.test(option.name);
 }
 
 /** Ceph's default for `mon_client_ping_timeout`, in seconds: three of its usual intervals. */
@@ -59,16 +71,16 @@ const usualPingTimeout = 30;
 
 /**
  * Whether a user's option relies on our `timer`. With Ceph's interval of 10 s, a short timeout can
- * end between two pings, and the daemon then leaves a healthy mon again and again.
+ * end between two pings, and the daemon then leaves a healthy mon again and again. The same goes
+ * for Ceph's search of up to 30 s.
  */
 export function reliesOn(timer: WantedOption, option: WantedOption): boolean {
   const seconds = Number(option.value);
   // 0 turns the timeout off
   const isShortTimeout =
     option.name === "mon_client_ping_timeout" && seconds > 0 && seconds < usualPingTimeout;
-  return (
-    isShortTimeout && timer.name === "mon_client_ping_interval" && appliesTo(timer.section, option)
-  );
+  const isOtherPing = isPingOf(timer.section, timer) && timer.name !== option.name;
+  return isShortTimeout && isOtherPing && appliesTo(timer.section, option);
 }
 
 /**
@@ -161,7 +173,7 @@ export function timerGroups(
       conflictsWith: (option) => isPingOf("mgr", option) || isTooSlowForMgrGrace(option),
     },
     // RGWs and other programs with librados get new maps from their mon. The kernel has its own
-    // timer. Without witnesses, only an interval stays on which a user's timeout relies.
+    // timer. Without witnesses, only that stays on which a user's timeout relies.
     {
       options: witnessPings("client"),
       suitsLargeClusters: false,

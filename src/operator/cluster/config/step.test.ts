@@ -383,6 +383,7 @@ test("an event names each default that the operator removes", async () => {
   await world.settle();
 
   expect(world.events().filter(({ reason }) => reason === "SettingRemoved")).toMatchObject([
+    { message: expect.stringMatching(/mon_client_hunt_interval_max_multiple = 3 .*\.osd$/) },
     { message: expect.stringMatching(/mon_client_ping_timeout = 12 .* cephConfig\.osd$/) },
   ]);
 });

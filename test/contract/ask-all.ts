@@ -37,8 +37,10 @@ export async function askAll(
       );
   };
   await give([[...stage.map((call) => mustBeTaken("the stage", call)), { call: "wait" }]]);
-  await give(cases.map((row) => row.flatMap((each) => stepsOf(each, version))));
+  const steps = (row: readonly CephRefusal[]) => row.flatMap((each) => stepsOf(each, version));
+  await give(cases.map((row) => steps(row.filter(({ startsElection }) => !startsElection))));
   await give([afterwards.map((call) => ({ call }))]);
+  await give([steps(cases.flat().filter(({ startsElection }) => startsElection))]);
   return { asked: cases.flat().length, differences };
 }
 

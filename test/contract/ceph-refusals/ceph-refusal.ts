@@ -33,6 +33,11 @@ export interface CephRefusal {
   readonly after?: readonly CephCall[];
   /** Only of this version: the other has no such command. */
   readonly only?: AskedVersion;
+  /**
+   * It makes the mons elect a leader, so nothing else is asked meanwhile. An election in the middle
+   * of `fs new` leaves the pools tagged, and Ceph then refuses that command.
+   */
+  readonly startsElection?: true;
 }
 
 /** A command to the mons. */

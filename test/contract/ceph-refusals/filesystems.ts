@@ -271,6 +271,14 @@ const changing: readonly CephRefusal[] = [
 
 const removing: readonly CephRefusal[] = [
   {
+    // Not among the pools, which are asked at the same time: while the mons commit a change of any
+    // file system, Ceph can overlook that a pool is in use, and delete it.
+    name: "a file system's pool deleted",
+    call: deletePool("table-data"),
+    says: "EBUSY",
+    names: "table-data",
+  },
+  {
     name: "a file system removed without being sure",
     call: mon("fs rm", { fs_name: "table-fs" }),
     says: "EPERM",

@@ -32,6 +32,7 @@ const mons: readonly CephRefusal[] = [
     call: mon("mon set", { name: "auth_colour", value: "aes" }),
     says: "taken",
     saysOld: "EINVAL",
+    startsElection: true,
   },
   {
     name: "a warning muted that is not there",

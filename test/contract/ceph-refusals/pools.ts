@@ -461,12 +461,6 @@ const others: readonly CephRefusal[] = [
     after: [set("nodelete", "false")],
   },
   {
-    name: "a file system's pool deleted",
-    call: deletePool("table-data"),
-    says: "EBUSY",
-    names: "table-data",
-  },
-  {
     name: "where an object of a pool is that is not there",
     call: mon("osd map", { pool: "nowhere", object: "x" }),
     says: "ENOENT",

@@ -165,8 +165,12 @@ describe("a deleted CephCluster on one node", () => {
 
     report(`Ready again on the wiped disk after ${ready} s`);
     // a cluster without OSDs can be Ready, too
-    const osds = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-osd");
-    expect(osds.map(({ status }) => status?.readyReplicas)).toEqual([1]);
+    expect(await knownBytes()).not.toBe("0");
+    // Ready follows Ceph's map, and the kubelet probes the OSD a moment later
+    await eventually("the OSD's Pod is ready", async () => {
+      const osds = await listObjects<Deployment>(namespace, "deployments", "app=rook-ceph-osd");
+      expect(osds.map(({ status }) => status?.readyReplicas)).toEqual([1]);
+    });
   });
 
   test("is followed by none that takes its data for its own, unless it was to leave nothing", async () => {

@@ -17,7 +17,8 @@ mon=$(pidof ceph-mon)
 kill -STOP $mon
 sleep "$2"
 kill -CONT $mon
-reconnections() { grep -c "no keepalive since" /tmp/client.log; }
+# With any timers, Ceph also reconnects if an answer overtakes its own check. It then logs a silence until the year 2106.
+reconnections() { grep "no keepalive since" /tmp/client.log | grep -vc "(2106-"; }
 before=$(reconnections)
 sleep "$3"
 echo "$before $(($(reconnections) - before))"`;

@@ -257,6 +257,24 @@ describe("the timers of the witnesses", () => {
       expect(longestSearch(section)).toBeLessThan(Number(value));
   });
 
+  test.each([true, false])(
+    "end each search before a user's timeout of 4 s, too (witnesses: %s)",
+    (hasWitnesses) => {
+      const named = [setting("global", interval, "1"), setting("global", timeout, "4")];
+
+      const after = settle(without, { named, hasWitnesses }).filter(
+        ({ name }) => name === multiple,
+      );
+
+      expect(after.map(({ section, value }) => `${section} ${value}`).sort()).toEqual([
+        "client 1",
+        "mds 1",
+        "mgr 1",
+        "osd 1",
+      ]);
+    },
+  );
+
   test.each([[["ssd", "hdd"]], [["archive"]], [[]]])(
     "have no short lease with the device classes %j",
     (deviceClasses) => {

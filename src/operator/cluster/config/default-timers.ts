@@ -50,9 +50,14 @@ function pings(
   ];
 }
 
-/** With these, a daemon has left a dead mon when Ceph's own election ends. */
-const promptPings = (section: string) =>
-  pings(section, { mostMultiple: "3", interval: "3", timeout: "12" });
+/**
+ * With these, a daemon has left a dead mon when Ceph's own election ends. The search also ends
+ * before a shorter timeout among the `chosen` options.
+ */
+function promptPings(section: string, chosen: readonly WantedOption[]): WantedOption[] {
+  const isShorter = chosen.some((each) => appliesTo(section, each) && isTimeoutBelow(12, each));
+  return pings(section, { mostMultiple: isShorter ? "1" : "3", interval: "3", timeout: "12" });
+}
 
 /** With these, it has left when a witness's election ends. A false alarm costs one reconnection. */
 const witnessPings = (section: string) =>
@@ -69,18 +74,21 @@ function isPingOf(daemons: string, option: WantedOption): boolean {
 /** Ceph's default for `mon_client_ping_timeout`, in seconds: three of its usual intervals. */
 const usualPingTimeout = 30;
 
+function isTimeoutBelow(seconds: number, { name, value }: WantedOption): boolean {
+  // 0 turns the timeout off
+  return name === "mon_client_ping_timeout" && Number(value) > 0 && Number(value) < seconds;
+}
+
 /**
  * Whether a user's option relies on our `timer`. With Ceph's interval of 10 s, a short timeout can
  * end between two pings, and the daemon then leaves a healthy mon again and again. The same goes
  * for Ceph's search of up to 30 s.
  */
 export function reliesOn(timer: WantedOption, option: WantedOption): boolean {
-  const seconds = Number(option.value);
-  // 0 turns the timeout off
-  const isShortTimeout =
-    option.name === "mon_client_ping_timeout" && seconds > 0 && seconds < usualPingTimeout;
   const isOtherPing = isPingOf(timer.section, timer) && timer.name !== option.name;
-  return isShortTimeout && isOtherPing && appliesTo(timer.section, option);
+  return (
+    isTimeoutBelow(usualPingTimeout, option) && isOtherPing && appliesTo(timer.section, option)
+  );
 }
 
 /**
@@ -124,7 +132,7 @@ export function timerGroups(
   const pingsOf = (section: string) => {
     const own = witnessPings(section);
     const hasOthers = chosen.some((option) => isPingOf(section, option) && !isAmong(own, option));
-    return witnessed === undefined || hasOthers ? promptPings(section) : own;
+    return witnessed === undefined || hasOthers ? promptPings(section, chosen) : own;
   };
   return [
     // Clients wait for up to six new maps when an OSD or MDS stops or returns. By default the mons

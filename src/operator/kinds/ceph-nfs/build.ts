@@ -99,7 +99,7 @@ export function nfsDeployment(
     ...appLabels(nfsApp, context.namespace),
     ceph_nfs: name,
   });
-  // the name is part of the Kerberos principal, and tells clients that a new Pod is the same server
+  // the name tells clients that a new Pod is the same server
   const hostname = `${context.namespace}-${name}`;
   const env = {
     GANESHA_CONF: ganeshaConf(nfs, id),

@@ -67,6 +67,7 @@ rules:
       - csi.ceph.io
     resources:
       - clientprofilemappings
+      - clientprofilereplications
       - clientprofiles
       - drivers
     verbs:
@@ -81,6 +82,7 @@ rules:
       - csi.ceph.io
     resources:
       - clientprofilemappings/finalizers
+      - clientprofilereplications/finalizers
       - clientprofiles/finalizers
       - drivers/finalizers
     verbs:
@@ -89,6 +91,7 @@ rules:
       - csi.ceph.io
     resources:
       - clientprofilemappings/status
+      - clientprofilereplications/status
       - clientprofiles/status
       - drivers/status
     verbs:
@@ -102,6 +105,18 @@ rules:
     verbs:
       - get
       - list
+      - watch
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - networkpolicies
+    verbs:
+      - create
+      - delete
+      - get
+      - list
+      - patch
+      - update
       - watch
   - apiGroups:
       - storage.k8s.io
@@ -1003,12 +1018,12 @@ metadata:
   name: rook-csi-operator-image-set-configmap
   namespace: rook-ceph
 data:
-  plugin: quay.io/cephcsi/cephcsi:v3.17.1
-  registrar: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.17.0
-  provisioner: registry.k8s.io/sig-storage/csi-provisioner:v6.2.0
+  plugin: quay.io/cephcsi/cephcsi:v3.17.2
+  registrar: registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.18.0
+  provisioner: registry.k8s.io/sig-storage/csi-provisioner:v6.3.0
   snapshotter: registry.k8s.io/sig-storage/csi-snapshotter:v8.5.0
-  attacher: registry.k8s.io/sig-storage/csi-attacher:v4.12.0
-  resizer: registry.k8s.io/sig-storage/csi-resizer:v2.1.0
+  attacher: registry.k8s.io/sig-storage/csi-attacher:v4.13.0
+  resizer: registry.k8s.io/sig-storage/csi-resizer:v2.2.1
   addons: quay.io/csiaddons/k8s-sidecar:v0.14.0
 ---
 apiVersion: apps/v1
@@ -1029,12 +1044,12 @@ spec:
         control-plane: ceph-csi-op-controller-manager
       annotations:
         ceph.rook.io/csi-images: |-
-          quay.io/cephcsi/cephcsi:v3.17.1
+          quay.io/cephcsi/cephcsi:v3.17.2
           quay.io/csiaddons/k8s-sidecar:v0.14.0
-          registry.k8s.io/sig-storage/csi-attacher:v4.12.0
-          registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.17.0
-          registry.k8s.io/sig-storage/csi-provisioner:v6.2.0
-          registry.k8s.io/sig-storage/csi-resizer:v2.1.0
+          registry.k8s.io/sig-storage/csi-attacher:v4.13.0
+          registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.18.0
+          registry.k8s.io/sig-storage/csi-provisioner:v6.3.0
+          registry.k8s.io/sig-storage/csi-resizer:v2.2.1
           registry.k8s.io/sig-storage/csi-snapshotter:v8.5.0
     spec:
       serviceAccountName: ceph-csi
@@ -1057,7 +1072,7 @@ spec:
               port: 8081
             initialDelaySeconds: 5
             periodSeconds: 10
-          image: quay.io/cephcsi/ceph-csi-operator:v1.0.4
+          image: quay.io/cephcsi/ceph-csi-operator:v1.1.2
           args:
             - --leader-elect
           env:

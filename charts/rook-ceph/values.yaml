@@ -96,12 +96,14 @@ csi:
   # A move from Rook keeps a ceph-csi-operator and drivers that are newer than the default tags, unless this is true.
   allowDowngrade: false
   # Images of the drivers. An empty value means the default here; with a newer or a separate ceph-csi-operator, an empty tag means its choice.
-  cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.1 }
-  registrar: { repository: registry.k8s.io/sig-storage/csi-node-driver-registrar, tag: v2.17.0 }
-  provisioner: { repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.2.0 }
+  cephcsi: { repository: quay.io/cephcsi/cephcsi, tag: v3.17.2 }
+  registrar: { repository: registry.k8s.io/sig-storage/csi-node-driver-registrar, tag: v2.18.0 }
+  provisioner: { repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.3.0 }
+  # With group snapshots, 8.6 takes no snapshots until external-snapshotter has been upgraded, too.
   snapshotter: { repository: registry.k8s.io/sig-storage/csi-snapshotter, tag: v8.5.0 }
-  attacher: { repository: registry.k8s.io/sig-storage/csi-attacher, tag: v4.12.0 }
-  resizer: { repository: registry.k8s.io/sig-storage/csi-resizer, tag: v2.1.0 }
+  attacher: { repository: registry.k8s.io/sig-storage/csi-attacher, tag: v4.13.0 }
+  resizer: { repository: registry.k8s.io/sig-storage/csi-resizer, tag: v2.2.1 }
+  # The version of the controller in manifests/csi-addons.
   csiAddons: { repository: quay.io/csiaddons/k8s-sidecar, tag: v0.14.0 }
 
 # ceph-csi-operator itself.
@@ -118,7 +120,7 @@ ceph-csi-operator:
     priorityClassName: ""
     podSecurityContext: { runAsNonRoot: true }
     manager:
-      image: { repository: quay.io/cephcsi/ceph-csi-operator, tag: v1.0.4 }
+      image: { repository: quay.io/cephcsi/ceph-csi-operator, tag: v1.1.2 }
       args: [--leader-elect]
       env: { csiServiceAccountPrefix: "", watchNamespace: "" }
       resources:

@@ -47,7 +47,7 @@ function profileSpec(...purposes: string[]): Parameters<typeof defineCrd>[1] {
 
 /**
  * The kinds of ceph-csi-operator that the operator writes, with the fields and limits of release
- * 1.0.4.
+ * 1.0.4, which refuses more than later ones, and which clusters may still run.
  */
 export const csiDefinitions: readonly CustomResourceDefinition[] = [
   defineCrd(CephConnection, {
@@ -66,7 +66,7 @@ export const csiDefinitions: readonly CustomResourceDefinition[] = [
   defineCrd(ClientProfile, profileSpec("controllerPublishSecret")),
 ];
 
-/** The ClientProfile of release 1.1.0. */
+/** The ClientProfile of releases 1.1.0 to 1.1.2. */
 export const newerProfileDefinition: CustomResourceDefinition = defineCrd(
   ClientProfile,
   profileSpec("controllerPublishSecret", "nodePublishSecret"),

@@ -1,4 +1,5 @@
-# Permissions of ceph-csi-operator and of the drivers that it starts, as their version 1.0.4 needs them.
+# Permissions of ceph-csi-operator and of the drivers that it starts, as its version 1.1.2 and the default images need them.
+# Only ceph-csi-operator 1.0, which values may pin, reads SnapshotMetadataServices.
 # A provisioner updates a VolumeSnapshot to protect it with a finalizer during a restore.
 operator:
   cluster:
@@ -7,10 +8,11 @@ operator:
     - { apiGroups: ["apps"], resources: [daemonsets, deployments], verbs: [create, delete, get, list, patch, update, watch] }
     - { apiGroups: ["cbt.storage.k8s.io"], resources: [snapshotmetadataservices], verbs: [get, list, watch] }
     - { apiGroups: ["csi.ceph.io"], resources: [cephconnections], verbs: [delete, get, list, update, watch] }
-    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings, clientprofiles, drivers], verbs: [create, delete, get, list, patch, update, watch] }
-    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings/finalizers, clientprofiles/finalizers, drivers/finalizers], verbs: [update] }
-    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings/status, clientprofiles/status, drivers/status], verbs: [get, patch, update] }
+    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings, clientprofilereplications, clientprofiles, drivers], verbs: [create, delete, get, list, patch, update, watch] }
+    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings/finalizers, clientprofilereplications/finalizers, clientprofiles/finalizers, drivers/finalizers], verbs: [update] }
+    - { apiGroups: ["csi.ceph.io"], resources: [clientprofilemappings/status, clientprofilereplications/status, clientprofiles/status, drivers/status], verbs: [get, patch, update] }
     - { apiGroups: ["csi.ceph.io"], resources: [operatorconfigs], verbs: [get, list, watch] }
+    - { apiGroups: ["networking.k8s.io"], resources: [networkpolicies], verbs: [create, delete, get, list, patch, update, watch] }
     - { apiGroups: ["storage.k8s.io"], resources: [csidrivers], verbs: [create, delete, get, list, patch, update, watch] }
     - { apiGroups: ["authentication.k8s.io"], resources: [tokenreviews], verbs: [create] }
     - { apiGroups: ["authorization.k8s.io"], resources: [subjectaccessreviews], verbs: [create] }
@@ -123,6 +125,9 @@ nfs-ctrlplugin:
     - { apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments], verbs: [get, list, patch, watch] }
     - { apiGroups: ["storage.k8s.io"], resources: [volumeattachments/status], verbs: [patch] }
+    - { apiGroups: ["groupsnapshot.storage.k8s.io"], resources: [volumegroupsnapshotclasses], verbs: [get, list, watch] }
+    - { apiGroups: ["groupsnapshot.storage.k8s.io"], resources: [volumegroupsnapshotcontents], verbs: [get, list, patch, update, watch] }
+    - { apiGroups: ["groupsnapshot.storage.k8s.io"], resources: [volumegroupsnapshotcontents/status], verbs: [patch, update] }
   namespace: []
 nfs-nodeplugin:
   cluster:

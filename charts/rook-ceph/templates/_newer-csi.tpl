@@ -17,16 +17,22 @@ chart lists those keys in an annotation. Rook's versions begin with `v`, and its
 {{- if and $live (not (first .).Values.csi.allowDowngrade) (or (not $isOwn) (has (last .) $kept)) }}true{{ end }}
 {{- end }}
 
-{{- /* The `wanted` image with the tag of the `live` one, if that is newer and the values have only the `default` tag; otherwise nothing. */}}
+{{- /*
+The `wanted` image with the tag of the `live` one, if that is newer and the values have only the `default` tag; otherwise nothing. Values
+can be a copy of those of version 0.6.0, so its tag for the image with this `key` counts as a default, too.
+*/}}
 {{- define "operator.newerImage" }}
-{{- if and (hasSuffix (print ":" .default) .wanted) (include "operator.isNewer" (list .live .default)) }}
-{{- trimSuffix (print ":" .default) .wanted }}{{ regexFind ":[^/]*$" .live }}
+{{- $former := dict "manager" "v1.0.4" "plugin" "v3.17.1" "registrar" "v2.17.0" "provisioner" "v6.2.0" "attacher" "v4.12.0" "resizer" "v2.1.0" }}
+{{- range $tag := list .default (get $former .key) | compact | uniq }}
+{{- if and (hasSuffix (print ":" $tag) $.wanted) (include "operator.isNewer" (list $.live $tag)) }}
+{{- trimSuffix (print ":" $tag) $.wanted }}{{ regexFind ":[^/]*$" $.live }}
+{{- end }}
 {{- end }}
 {{- end }}
 
 {{- /*
-ceph-csi-operator, as JSON: its `app` and `name`, its `image`, whether that `isKept` from Rook, and whether it `isNewer` than the chart's CRDs
-and permissions.
+ceph-csi-operator, as JSON: its `app` and `name`, its `image`, whether that `isKept` from Rook, whether it `isNewer` than the chart's CRDs
+and permissions, and whether the one that runs now `choosesNewer` drivers than the chart: from 1.1 on, its own choice is Ceph-CSI 3.18.
 */}}
 {{- define "operator.csiOperator" }}
 {{- $values := index .Values "ceph-csi-operator" }}
@@ -36,14 +42,16 @@ and permissions.
 {{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (print $name "-controller-manager") }}
 {{- $wanted := include "common.image" (list $values.controllerManager.manager.image $default) }}
 {{- $kept := "" }}
+{{- $choosesNewer := false }}
 {{- range dig "spec" "template" "spec" "containers" list $live }}
+{{- if and (eq .name "manager") (include "operator.isNewer" (list .image "1.0.999")) }}{{ $choosesNewer = true }}{{ end }}
 {{- if and (eq .name "manager") (include "operator.isFromRook" (list $ $live .name)) }}
-{{- $kept = include "operator.newerImage" (dict "wanted" $wanted "live" .image "default" $default.tag) }}
+{{- $kept = include "operator.newerImage" (dict "wanted" $wanted "live" .image "default" $default.tag "key" .name) }}
 {{- end }}
 {{- end }}
 {{- $image := $kept | default $wanted }}
 {{- $isNewer := not (empty (include "operator.isNewer" (list $image $default.tag))) }}
-{{- dict "app" $app "name" $name "image" $image "isKept" (not (empty $kept)) "isNewer" $isNewer | toJson }}
+{{- dict "app" $app "name" $name "image" $image "isKept" (not (empty $kept)) "isNewer" $isNewer "choosesNewer" $choosesNewer | toJson }}
 {{- end }}
 
 {{- /*
@@ -52,8 +60,9 @@ ceph-csi-operator's choice.
 */}}
 {{- define "operator.csiImages" }}
 {{- $live := lookup "v1" "ConfigMap" .Release.Namespace "rook-csi-operator-image-set-configmap" }}
+{{- $operator := include "operator.csiOperator" . | fromJson }}
 {{- /* Since 1.21, Rook leaves the choice to ceph-csi-operator, which may know newer images than this chart. */}}
-{{- $mayBeNewer := or (not .Values.csi.installCsiOperator) (include "operator.csiOperator" . | fromJson).isNewer }}
+{{- $mayBeNewer := or (not .Values.csi.installCsiOperator) $operator.isNewer }}
 {{- $images := dict }}
 {{- $kept := list }}
 {{- range $name, $key := dict "cephcsi" "plugin" "registrar" "registrar" "provisioner" "provisioner" "snapshotter" "snapshotter" "attacher" "attacher" "resizer" "resizer" "csiAddons" "addons" }}
@@ -62,11 +71,13 @@ ceph-csi-operator's choice.
 {{- $tag := $given.tag | default $default.tag | toString }}
 {{- $present := get ($live.data | default dict) $key }}
 {{- $wanted := printf "%s:%s" ($given.repository | default $default.repository) $tag }}
-{{- $newer := include "operator.newerImage" (dict "wanted" $wanted "live" $present "default" $default.tag) }}
+{{- $newer := include "operator.newerImage" (dict "wanted" $wanted "live" $present "default" $default.tag "key" $key) }}
 {{- /* Rook 1.21 ignores a tag without a repository, so its image set stays empty, and an old tag would now start a downgrade. */}}
 {{- $isOlder := and (regexMatch "^v?[0-9]+[.][0-9]+[.][0-9]+$" $tag) (semverCompare (print "<" $default.tag) $tag) }}
-{{- $isChosen := and (not $present) (or $isOlder (and $mayBeNewer (eq $tag $default.tag))) }}
-{{- if and (or $newer $isChosen) (include "operator.isFromRook" (list $ $live $key)) }}
+{{- $isChosen := and (not $present) (or $isOlder (and (or $mayBeNewer $operator.choosesNewer) (eq $tag $default.tag))) }}
+{{- /* Version 0.6.0 left an empty image to ceph-csi-operator, and did not list it as kept. */}}
+{{- $wasLeftEmpty := and $live $isChosen $operator.choosesNewer (not (and $given.repository $given.tag)) (not $.Values.csi.allowDowngrade) }}
+{{- if or $wasLeftEmpty (and (or $newer $isChosen) (include "operator.isFromRook" (list $ $live $key))) }}
 {{- $kept = append $kept $key }}
 {{- $wanted = $newer }}
 {{- else if and $mayBeNewer (not $given.tag) }}
@@ -77,22 +88,6 @@ ceph-csi-operator's choice.
 {{- dict "images" $images "kept" $kept | toJson }}
 {{- end }}
 
-{{- /*
-Refuses a ceph-csi-operator from 1.1 on that would not start: this chart lacks one of its CRDs, and some of its permissions. It passes a release
-that already runs such a version. Takes the `root` and the `operator`.
-*/}}
-{{- define "operator.refuseNewerCsi" }}
-{{- $lastKnown := "1.0.999" }}
-{{- $live := lookup "apps/v1" "Deployment" .root.Release.Namespace (print .operator.name "-controller-manager") }}
-{{- $hasRun := false }}
-{{- range dig "spec" "template" "spec" "containers" list $live }}
-{{- if and (eq .name "manager") (include "operator.isNewer" (list .image $lastKnown)) }}{{ $hasRun = true }}{{ end }}
-{{- end }}
-{{- if and (not $hasRun) (include "operator.isNewer" (list .operator.image $lastKnown)) }}
-{{- fail (printf "ceph-csi-operator.controllerManager.manager.image is %s, which needs CRDs and permissions that this chart does not have; remove its tag from the values, or install ceph-csi-operator with its own chart and set csi.installCsiOperator to false" .operator.image) }}
-{{- end }}
-{{- end }}
-
 {{- /* An object of the cluster as it is, so that Helm does not delete it. */}}
 {{- define "operator.asItIs" }}
 ---
@@ -100,7 +95,7 @@ that already runs such a version. Takes the `root` and the `operator`.
 {{- end }}
 
 {{- /*
-The permissions and the NetworkPolicy that Rook's chart gave a newer ceph-csi-operator, which needs more than this chart knows. Takes the
+The permissions that Rook's chart gave a newer ceph-csi-operator, which needs more than this chart knows. Takes the
 `root`, and the `name` of its service account, which the chart's own roles have, too.
 */}}
 {{- define "operator.newerCsiRights" }}
@@ -116,8 +111,12 @@ The permissions and the NetworkPolicy that Rook's chart gave a newer ceph-csi-op
 {{- end }}
 {{- end }}
 {{- end }}
-{{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" $home "").items }}
+{{- end }}
+
+{{- /* The NetworkPolicy that Rook's chart gives ceph-csi-operator from 1.1 on. Other policies may cut the Pod off without it. */}}
+{{- define "operator.rooksCsiPolicy" }}
+{{- range (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace "").items }}
 {{- $isForPods := eq (dig "spec" "podSelector" "matchLabels" "control-plane" "" .) "ceph-csi-op-controller-manager" }}
-{{- if and $isForPods $.root.Chart.IsRoot (include "common.isOfRelease" (list $.root .)) }}{{ include "operator.asItIs" . }}{{ end }}
+{{- if and $isForPods $.Chart.IsRoot (include "common.isOfRelease" (list $ .)) }}{{ include "operator.asItIs" . }}{{ end }}
 {{- end }}
 {{- end }}

@@ -15,7 +15,6 @@
 {{- if hasPrefix "{" . }}{{ $crd := fromJson . }}{{ $_ := set $specs $crd.metadata.name $crd.spec }}{{ end }}
 {{- end }}
 {{- $crds := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "" }}
-{{- if $crds }}{{ include "operator.refuseNewerCsi" (dict "root" . "operator" $operator) }}{{ end }}
 {{- /* A newer ceph-csi-operator keeps its CRDs. Those of further kinds always stay, because their objects would go with them. */}}
 {{- range $crds.items }}
 {{- if and (eq .spec.group "csi.ceph.io") (include "common.isOfRelease" (list $ .)) (or $operator.isNewer (not (hasKey $specs .metadata.name))) }}
@@ -34,6 +33,7 @@ spec:
   {{- toYaml $spec | nindent 2 }}
 {{- end }}
 {{- if $operator.isNewer }}{{ include "operator.newerCsiRights" (dict "root" . "name" $name) }}{{ end }}
+{{- if or $operator.isNewer (and $operator.choosesNewer (not .Values.csi.allowDowngrade)) }}{{ include "operator.rooksCsiPolicy" . }}{{ end }}
 {{- $account := dict "name" $name "namespace" .Release.Namespace }}
 {{- include "common.csiAccount" (dict "root" . "metadata" $account "rights" "operator" "imagePullSecrets" $pullSecrets) }}
 ---

@@ -55,6 +55,7 @@ beforeAll(async () => {
   await testCluster.up(1);
   for (const archive of csiImages.archives.filter((path) => path.includes("/ceph-csi-operator-")))
     await testCluster.loadImage(archive);
+  await testCluster.loadImage(csiImages.formerCsiOperator);
   reader = await Reader.create();
   await mkdir(join(reader.folder, "former"));
   await reader.do(`git -C '${top}' archive ${release} charts | tar -x -C former`);
@@ -85,8 +86,7 @@ describe("with the charts, where the cluster's release owns the drivers", () => 
     await expectDriversToGet("first");
   });
 
-  test("the upgrade from version 0.4.0 restarts ceph-csi-operator, and no driver", async () => {
-    const before = await workloads();
+  test("the upgrade from version 0.4.0 gives the drivers new sidecars, and keeps a pinned image", async () => {
     const oldPods = (await csiOperatorPods()).map(({ metadata }) => metadata.name);
     for (const name of ["rook-ceph", "rook-ceph-cluster"] as const)
       await helm(["upgrade", name, chart(name), "--reset-then-reuse-values"]);
@@ -103,7 +103,8 @@ describe("with the charts, where the cluster's release owns the drivers", () => 
       },
       { seconds: 120, everyMs: 2000 },
     );
-    expect(await workloads()).toEqual(before);
+    await expectDriversToGet("first");
+    expect(JSON.stringify(await workloads())).toContain("csi-provisioner:v6.3.0");
   });
 
   test("Helm changes the image", async () => {

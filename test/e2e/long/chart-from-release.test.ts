@@ -166,7 +166,14 @@ describe.each(helmVersions)(`an upgrade with Helm %i from the charts of ${releas
         "rook-ceph-operator-config": { ...settings, data },
         "rook-csi-operator-image-set-configmap": {
           ...images,
-          data: { ...images?.data, plugin: "quay.io/cephcsi/cephcsi:v3.17.1" },
+          data: {
+            ...images?.data,
+            plugin: "quay.io/cephcsi/cephcsi:v3.17.2",
+            registrar: "registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.18.0",
+            provisioner: "registry.k8s.io/sig-storage/csi-provisioner:v6.3.0",
+            attacher: "registry.k8s.io/sig-storage/csi-attacher:v4.13.0",
+            resizer: "registry.k8s.io/sig-storage/csi-resizer:v2.2.1",
+          },
         },
       });
 

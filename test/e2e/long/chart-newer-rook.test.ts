@@ -19,7 +19,11 @@ const codedSpec = {
   dataPool: { erasureCoded: { dataChunks: 2, codingChunks: 1 } },
 };
 const pinsNewerOperator = {
-  "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.1.0" } } } },
+  "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.100.0" } } } },
+};
+const formerDefaults = {
+  csi: { cephcsi: { tag: "v3.17.1" }, attacher: { tag: "v4.12.0" } },
+  "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.0.4" } } } },
 };
 
 function crdOf(kind: string) {
@@ -54,13 +58,11 @@ function csiObjects(tag: string, images: Readonly<Record<string, string>>): obje
   };
   const apiVersion = "rbac.authorization.k8s.io/v1";
   const name = "ceph-csi-manager-role";
-  const rules = [
-    { apiGroups: ["csi.ceph.io"], resources: ["clientprofilereplications"], verbs: ["list"] },
-  ];
+  const rules = [{ apiGroups: ["csi.ceph.io"], resources: ["futurekinds"], verbs: ["list"] }];
   const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name };
   const subjects = [{ kind: "ServiceAccount", name: "ceph-csi", namespace }];
   return [
-    ...["ClientProfile", "ClientProfileReplication"].map(crdOf),
+    ...["ClientProfile", "FutureKind"].map(crdOf),
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: imageSet }, data: images },
     {
       apiVersion: "apps/v1",
@@ -90,7 +92,7 @@ async function csiOf({ list, kubectl }: HelmBench) {
     "get",
     "crd",
     "clientprofiles.csi.ceph.io",
-    "clientprofilereplications.csi.ceph.io",
+    "futurekinds.csi.ceph.io",
     "--output=json",
   ]);
   const ask = ["auth", "can-i", "--list", `--as=system:serviceaccount:${namespace}:ceph-csi`];
@@ -100,7 +102,7 @@ async function csiOf({ list, kubectl }: HelmBench) {
   return {
     tags: [image, plugin, attacher].map((each) => each?.replace(/.*:/, "") || "none"),
     newerCrds: crds.match(/"ofNewerRelease": \{\s+"type"/g)?.length,
-    hasNewerRights: (await kubectl(ask)).includes("clientprofilereplications"),
+    hasNewerRights: (await kubectl(ask)).includes("futurekinds"),
     policies: Object.keys(await list("networkpolicies")),
   };
 }
@@ -113,12 +115,12 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       await helm([
         "install",
         "rook-ceph",
-        await chartOf("rook-ceph", csiObjects("v1.1.0", images)),
+        await chartOf("rook-ceph", csiObjects("v1.100.0", images)),
         "--create-namespace",
       ]);
       const newer = await csiOf(bench);
       expect(newer).toEqual({
-        tags: ["v1.1.0", "none", "v4.100.0"],
+        tags: ["v1.100.0", "none", "v4.100.0"],
         newerCrds: 2,
         hasNewerRights: true,
         policies: [manager],
@@ -127,21 +129,21 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       const values = { crds: { enabled: false } };
       const notes = await helm(["upgrade", ...operatorRelease], values);
       expect(notes).toMatch(
-        /ceph-csi-operator:v1.1.0\n[^]*csi-attacher:v4.100.0\n[^]*plugin: [^]*csi.allowDowngrade/,
+        /ceph-csi-operator:v1.100.0\n[^]*csi-attacher:v4.100.0\n[^]*plugin: [^]*csi.allowDowngrade/,
       );
       expect(await csiOf(bench)).toEqual(newer);
       await helm(["upgrade", ...operatorRelease], {
         ...values,
         csi: { attacher: { tag: "v4.1.0" } },
       });
-      expect(await csiOf(bench)).toEqual({ ...newer, tags: ["v1.1.0", "none", "v4.1.0"] });
+      expect(await csiOf(bench)).toEqual({ ...newer, tags: ["v1.100.0", "none", "v4.1.0"] });
 
       await helm(["upgrade", ...operatorRelease], { ...values, ...pinsNewerOperator });
       expect(await csiOf(bench)).toMatchObject({ newerCrds: 2, hasNewerRights: true });
 
       await helm(["upgrade", ...operatorRelease], { ...values, csi: { allowDowngrade: true } });
       expect(await csiOf(bench)).toEqual({
-        tags: ["v1.0.4", "v3.17.1", "v4.12.0"],
+        tags: ["v1.1.2", "v3.17.2", "v4.13.0"],
         newerCrds: 1,
         hasNewerRights: false,
         policies: [],
@@ -151,7 +153,7 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
   test("starts no downgrade with a tag that Rook has ignored", () =>
     withHelmBench(version, async (bench) => {
       const { helm, chartOf } = bench;
-      const rook = await chartOf("rook-ceph", csiObjects("v1.1.0", { plugin: "" }));
+      const rook = await chartOf("rook-ceph", csiObjects("v1.100.0", { plugin: "" }));
       await helm(["install", "rook-ceph", rook, "--create-namespace"]);
       const pluginAfter = async (csi: object) => {
         await helm(["upgrade", ...operatorRelease], { crds: { enabled: false }, csi });
@@ -164,15 +166,25 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       expect(await pluginAfter({ cephcsi, allowDowngrade: true })).toBe("v3.16.3");
     }));
 
-  test("is the only way to its ceph-csi-operator, unless Helm cannot look at the cluster", () =>
-    withHelmBench(version, async ({ helm }) => {
-      await expect(
-        helm(["install", ...operatorRelease, "--create-namespace"], pinsNewerOperator),
-      ).rejects.toThrow(/image is \S+:v1.1.0, .*; remove its tag/);
-      expect(await helm(["template", ...operatorRelease], pinsNewerOperator)).toContain(
-        "ceph-csi-operator:v1.1.0",
-      );
-    }));
+  test.each([
+    ["v1.1.0", {}, ["v1.1.2", "none", "none"]],
+    ["v1.1.2", {}, ["v1.1.2", "none", "none"]],
+    ["v1.1.0", formerDefaults, ["v1.1.0", "none", "none"]],
+    // the choice of 1.1.2 would need a newer CPU than that of 1.0.5
+    ["v1.0.5", {}, ["v1.1.2", "v3.17.2", "v4.13.0"]],
+  ])("downgrades no driver that ceph-csi-operator %s has chosen: %j", (tag, values, tags) =>
+    withHelmBench(version, async (bench) => {
+      const { helm, chartOf } = bench;
+      const rook = await chartOf("rook-ceph", csiObjects(tag, { plugin: "", attacher: "" }));
+      await helm(["install", "rook-ceph", rook, "--create-namespace"]);
+      const tagsAfterUpgrade = async () => {
+        await helm(["upgrade", ...operatorRelease], { crds: { enabled: false }, ...values });
+        return (await csiOf(bench)).tags;
+      };
+
+      expect([await tagsAfterUpgrade(), await tagsAfterUpgrade()]).toEqual([tags, tags]);
+    }),
+  );
 
   test("gives the mapOptions of an erasure coded pool only to a new class", () =>
     withHelmBench(version, async ({ helm, kubectl, list }) => {
@@ -217,13 +229,13 @@ describe.each(helmVersions)("with Helm %i, a move from a newer Rook", (version) 
       };
       const pinned = {
         csi: { cephcsi: { tag: "v3.100.0" }, attacher: { tag: "v4.100.0" }, resizer: { tag: "" } },
-        "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.0.100" } } } },
+        "ceph-csi-operator": { controllerManager: { manager: { image: { tag: "v1.1.100" } } } },
       };
       expect(await images(pinned)).toEqual(
-        expect.arrayContaining(["v1.0.100", "v3.100.0", "v4.100.0"]),
+        expect.arrayContaining(["v1.1.100", "v3.100.0", "v4.100.0"]),
       );
       expect(await images({ csi: { attacher: { tag: "v4.12.0" } } })).toEqual(
-        expect.arrayContaining(["v1.0.4", "v3.17.1", "v4.12.0", "v2.1.0"]),
+        expect.arrayContaining(["v1.1.2", "v3.17.2", "v4.12.0", "v2.2.1"]),
       );
 
       const requiresMsgr2 = async (connections: object) => {

@@ -35,6 +35,9 @@ const images = [
   `docker.io/library/${/busybox:[\w.]+/.exec(textOf("manifests/quick-start/writer.yaml"))?.[0]}`,
 ];
 
+/** That of the earlier releases, from which a test upgrades. */
+const formerCsiOperator = "quay.io/cephcsi/ceph-csi-operator:v1.0.4";
+
 const archiveOf = (image: string) =>
   join(folder, `${image.slice(image.lastIndexOf("/") + 1).replace(":", "-")}.tar`);
 
@@ -55,10 +58,13 @@ export const csiImages = {
   folder,
 
   /** The shell commands that save what is missing; none if the folder is complete. */
-  missing: (): string[] => commandsToSave(images, snapshotter),
+  missing: (): string[] => commandsToSave([...images, formerCsiOperator], snapshotter),
 
-  /** The files of all images. */
+  /** The files of all images of this release. */
   archives: images.map(archiveOf),
+
+  /** The file of the ceph-csi-operator that earlier releases install. */
+  formerCsiOperator: archiveOf(formerCsiOperator),
 
   /** Those that a node needs to mount volumes. */
   archivesOfNode: images

@@ -3,10 +3,17 @@ import { smallClusterValues } from "./csi-cluster.ts";
 import { csiImages } from "./csi-images.ts";
 import { testCluster } from "./test-cluster.ts";
 
-/** Flux waits for the Deployments of the operator's release, so ceph-csi-operator must run. */
-const csiOperator = csiImages.archives.find((file) => file.includes("/ceph-csi-operator-")) ?? "";
-if (!existsSync(csiOperator))
-  throw new Error(`${csiOperator} is missing; give CSI_IMAGES as for make e2e-group GROUP=csi`);
+/**
+ * Flux waits for the Deployments of the operator's release, so ceph-csi-operator must run, also
+ * that of an earlier release.
+ */
+const csiOperators = [
+  ...csiImages.archives.filter((file) => file.includes("/ceph-csi-operator-")),
+  csiImages.formerCsiOperator,
+];
+for (const file of csiOperators)
+  if (!existsSync(file))
+    throw new Error(`${file} is missing; give CSI_IMAGES as for make e2e-group GROUP=csi`);
 
 /**
  * Starts Kubernetes with a disk on each node, and with the images of the operator's release. Gives
@@ -18,7 +25,7 @@ export async function upForFlux(count: number) {
   const nodes = [];
   for (let node = 1; node <= count; node++)
     nodes.push({ name: `node${node}`, devices: [{ name: await testCluster.addDisk(node) }] });
-  for (const tar of [testCluster.operatorImage, csiOperator]) await testCluster.loadImage(tar);
+  for (const tar of [testCluster.operatorImage, ...csiOperators]) await testCluster.loadImage(tar);
   const storage = { useAllNodes: false, useAllDevices: false, deviceFilter: null, nodes };
   const values = await smallClusterValues(storage);
   const cephConfig = {

@@ -15,6 +15,7 @@ import { type AddressVector, monDump } from "../../../operator/ceph/commands/mon
 import { type OsdMapEntry, osdDump } from "../../../operator/ceph/commands/osd.ts";
 import { orUndefined } from "../../../operator/ceph/or-undefined.ts";
 import { apps } from "../../../operator/cluster/for-commands.ts";
+import { isOfDriver } from "../../../operator/csi/observe/drivers.ts";
 import { named } from "../../../operator/daemons/lookups.ts";
 import { names, serviceAccounts } from "../../../operator/daemons/names.ts";
 import { hasEnded, runningSince } from "../../../operator/daemons/pod/pods.ts";
@@ -93,7 +94,8 @@ export async function observeSite(tools: Tools, namespace: string): Promise<Site
     unusedPorts,
     volumes,
     snapshotClasses,
-    policies,
+    // those of ceph-csi-operator select only the drivers' Pods
+    policies: policies.filter((policy) => !isOfDriver(policy)),
     hasNoCeph: clusters?.isComplete === true && clusters.items.length === 0,
     serviceAccount: account?.metadata.name,
   };

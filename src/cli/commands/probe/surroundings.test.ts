@@ -77,6 +77,13 @@ describe("a policy", () => {
     const { apiVersion, kind } = NetworkPolicy;
     const spec = { podSelector: { matchLabels: { app: "rook-ceph-mon" } } };
     await kube.create(NetworkPolicy, { apiVersion, kind, metadata: keyOf("mons"), spec });
+    const ofDriver = [{ apiVersion: "csi.ceph.io/v1", kind: "Driver", name: "rbd", uid: "1" }];
+    await kube.create(NetworkPolicy, {
+      apiVersion: NetworkPolicy.apiVersion,
+      kind: NetworkPolicy.kind,
+      metadata: { ...keyOf("ctrlplugin"), ownerReferences: ofDriver },
+      spec: { podSelector: { matchLabels: { app: "ctrlplugin" } } },
+    });
     around.reach = (_from, to, pod) =>
       to.daemon === "mon.a" && Boolean(pod?.spec?.hostNetwork) === isOfHosts ? timedOut : {};
 

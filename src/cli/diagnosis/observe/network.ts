@@ -2,6 +2,7 @@ import { Lease, NetworkPolicy, Pod, Service, type Stored } from "../../../librar
 import type { CephCluster } from "../../../operator/api/ceph-cluster/ceph-cluster.ts";
 import { unlessKubeError } from "../../../operator/api/if-installed.ts";
 import { apps } from "../../../operator/cluster/for-commands.ts";
+import { isOfDriver } from "../../../operator/csi/observe/drivers.ts";
 import { labelled } from "../../../operator/daemons/lookups.ts";
 import { hasEnded, isReady, readySince } from "../../../operator/daemons/pod/pods.ts";
 import { remedyFor } from "../../../operator/daemons/trouble/last-words.ts";
@@ -101,7 +102,8 @@ export async function observeNetwork(
     hasKnownError: logs.some(({ log }) => errorsIn(log).some((line) => remedyFor(line))),
     leases,
     services,
-    policies,
+    // those of ceph-csi-operator select only the drivers' Pods
+    policies: policies.filter((policy) => !isOfDriver(policy)),
     agents: agents.filter((pod) => isAgent(pod) && !isReady(pod) && !hasEnded(pod) && lasts(pod)),
   };
 }

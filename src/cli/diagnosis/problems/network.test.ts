@@ -97,7 +97,14 @@ describe("an operator that Ceph does not answer", () => {
       metadata: keyOf("deny"),
       spec: { podSelector: {} },
     });
-    expect(remediesOf(await see())).toMatch(/^first check that NetworkPolicy deny/);
+    const ofDriver = [{ apiVersion: "csi.ceph.io/v1", kind: "Driver", name: "rbd", uid: "1" }];
+    await kube.create(NetworkPolicy, {
+      apiVersion: NetworkPolicy.apiVersion,
+      kind: NetworkPolicy.kind,
+      metadata: { ...keyOf("ctrlplugin"), ownerReferences: ofDriver },
+      spec: { podSelector: { matchLabels: { app: "ctrlplugin" } } },
+    });
+    expect(remediesOf(await see())).toMatch(/^first check that NetworkPolicy deny lets/);
 
     const ownerReferences = [
       { apiVersion: "apps/v1", kind: "DaemonSet", name: "cilium", uid: "1" },

@@ -42,6 +42,12 @@ export function driversIn(
   return unlessKubeError(kube.list(Driver, { namespace }), "notFound");
 }
 
+/** Whether ceph-csi-operator has created the object for a Driver. */
+export const isOfDriver = ({ metadata }: KubeObject): boolean =>
+  (metadata.ownerReferences ?? []).some(
+    ({ apiVersion, kind }) => apiVersion === Driver.apiVersion && kind === Driver.kind,
+  );
+
 /** Selects the Pods of these drivers: those that create volumes, and those that mount them. */
 export function podsOfDrivers(drivers: readonly Stored<Driver>[], namespace: string) {
   const values = drivers.flatMap(({ metadata: { name } }) => [

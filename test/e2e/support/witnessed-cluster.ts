@@ -70,9 +70,10 @@ export async function createWitnessedCluster(isHost: boolean, suite: "sid" | "tr
     dataPools: [pool],
     metadataServer: { activeCount: 1, activeStandby: true },
   });
-  await onlyOn(1, () => Promise.all([deployToolbox(), fuseClient.start()]));
   await whenReady(namespace, "cephblockpool", "blocks", 300);
   await whenReady(namespace, "cephfilesystem", "myfs", 300);
+  // last, because both MDSs would start on node1 while the other nodes are cordoned
+  await onlyOn(1, () => Promise.all([deployToolbox(), fuseClient.start()]));
 }
 
 export async function powerOn(node: number, isHost: boolean): Promise<void> {
@@ -120,6 +121,8 @@ export async function activateOn(node: number): Promise<void> {
   await moveTo(node, "rook-ceph-mds");
   await moveTo(node, "rook-ceph-mgr");
   await whenWhole();
+  // a witness rightly leaves an MDS to Ceph if its standby is on the same node
+  expect((await podsOf("rook-ceph-mds")).filter((pod) => nodeOf(pod) === node)).toHaveLength(1);
   const mds = (await mdss()).find(({ state }) => state === "up:active")?.name;
   if (`mds.${mds}` !== (await daemonOn(node, "mds")))
     await toolbox(["ceph", "mds", "fail", "myfs:0"]);

@@ -43,6 +43,12 @@ export const mutants = [
     ["mon-pod-forced-without-need", "in nobody's way", " && keepsMonPending(world, pod)", ""],
     ["mon-pod-forced-before-its-time", "grace period", "isStuck(pod, world) && ", ""],
     [
+      "mon-pod-forced-on-a-ready-node",
+      "left to the kubelet",
+      "isStuck(pod, world) && ",
+      'Date.parse(pod.metadata.deletionTimestamp ?? "") <= world.now && ',
+    ],
+    [
       "mon-pod-forced-in-the-monmap",
       "in its own way",
       "const inTheWay = removed.filter(",

@@ -11,6 +11,7 @@ import {
 } from "../../../../../test/support/mon-world.ts";
 import { createTestWorld, type TestWorld } from "../../../../../test/support/test-world.ts";
 import { Deployment, deleteStored, Node, Pod } from "../../../../library/kube/index.ts";
+import { typedStore } from "../../../../library/simkube/index.ts";
 import { CephCluster, type CephClusterSpec } from "../../../api/ceph-cluster/ceph-cluster.ts";
 
 const labels = { app: "rook-ceph-mon" };
@@ -188,7 +189,8 @@ describe("under an anti-affinity among the mons", () => {
     expect(await monsOf(world)).toMatchObject({ maxMonId: "2", quorum: "abc" });
   });
 
-  test("the Pod of a removed mon keeps its grace period", async () => {
+  /** Mon b has left the monmap, and its Pod on a dead node keeps that of mon d Pending. */
+  async function startWithPodInTheWay(): Promise<TestWorld> {
     const world = await start("xyzy", apart);
     await killNode(world, "b");
     await annotate(world, "b");
@@ -196,6 +198,29 @@ describe("under an anti-affinity among the mons", () => {
       await world.reconcile(request);
       await world.clock.advance(3000);
     }
+    return world;
+  }
+
+  test("the Pod of a removed mon is left to the kubelet while its node is Ready", async () => {
+    const world = await startWithPodInTheWay();
+    await world.clock.advance(120_000);
+    const store = typedStore(world.sim.store);
+    const reportReady = (status: string) => {
+      const node = store.get(Node, { name: "node2" }) as Node;
+      store.setStatus(Node, node, { ...node.status, conditions: [{ type: "Ready", status }] });
+    };
+
+    reportReady("True");
+    await world.reconcile(request);
+    expect(await podsOf(world, "b")).toHaveLength(1);
+
+    reportReady("Unknown");
+    await world.reconcile(request);
+    expect(await podsOf(world, "b")).toEqual([]);
+  });
+
+  test("the Pod of a removed mon keeps its grace period", async () => {
+    const world = await startWithPodInTheWay();
     await world.reconcile(request);
 
     expect(await podsOf(world, "b")).toHaveLength(1);

@@ -100,6 +100,7 @@ jobs:
           - { target: e2e-group, options: GROUP=csi E2E_SHARD=1/2 }
           - { target: e2e-group, options: GROUP=csi E2E_SHARD=2/2 }
           - { target: e2e-kernel }
+          - { target: e2e-kernel, options: KERNEL_NODE_INIT=systemd }
           - { target: chaos }
           - { target: e2e, options: KUBERNETES=1.30 }
           - { target: e2e, options: KUBERNETES=1.37 }

@@ -63,14 +63,21 @@ and the `foreign` objects of common.csiOwners.
 {{- $specs := dict "OperatorConfig/ceph-csi-operator-config" (dict "driverSpecDefaults" $defaults) }}
 {{- $inherited := (get $defaults "nodePlugin" | default dict).tolerations }}
 {{- $hasForeignDefaults := hasKey .foreign "OperatorConfig/ceph-csi-operator-config" }}
-{{- if and .fences (or $hasForeignDefaults (kindIs "invalid" $inherited)) (.root.Capabilities.APIVersions.Has "csi.ceph.io/v1/OperatorConfig") }}
-{{- $live := lookup "csi.ceph.io/v1" "OperatorConfig" .namespace "ceph-csi-operator-config" }}
+{{- $live := dict }}
+{{- if .root.Capabilities.APIVersions.Has "csi.ceph.io/v1/OperatorConfig" }}
+{{- $live = lookup "csi.ceph.io/v1" "OperatorConfig" .namespace "ceph-csi-operator-config" }}
+{{- end }}
+{{- if and .fences (or $hasForeignDefaults (kindIs "invalid" $inherited)) }}
 {{- $inherited = dig "spec" "driverSpecDefaults" "nodePlugin" "tolerations" list $live }}
 {{- end }}
 {{- range $type := list "rbd" "cephfs" "nfs" }}
 {{- $driver := index $values $type }}
 {{- if $driver.enabled }}
 {{- $spec := deepCopy $driver.spec }}
+{{- /* without any image set, ceph-csi-operator would choose drivers that need a newer CPU */}}
+{{- if and $hasForeignDefaults (not (dig "spec" "driverSpecDefaults" "imageSet" "name" "" $live)) }}
+{{- $spec = merge $spec (pick $defaults "imageSet") }}
+{{- end }}
 {{- range $plugin, $part := dict "ctrlplugin" "controllerPlugin" "nodeplugin" "nodePlugin" }}
 {{- $_ := set $spec $part (merge (get $spec $part | default dict) (dict "serviceAccountName" (printf "rook-ceph-csi-%s-%s" $type $plugin))) }}
 {{- end }}

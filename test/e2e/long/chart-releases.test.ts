@@ -213,7 +213,8 @@ describe("releases of the charts on a real API server", () => {
       await create(bench, { ...usersConfig, spec });
       await helm(["install", ...clusterRelease], withTimeout(60));
       const { [rbd]: driver } = await driversOf(bench);
-      expect(driver).toMatchObject({ spec: { grpcTimeout: 60 } });
+      const imageSet = { name: "rook-csi-operator-image-set-configmap" };
+      expect(driver).toMatchObject({ spec: { grpcTimeout: 60, imageSet } });
       expect(driver).not.toHaveProperty("spec.snapshotPolicy");
     }));
 

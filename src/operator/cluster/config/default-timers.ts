@@ -37,14 +37,14 @@ export function isAmong(defaults: readonly WantedOption[], option: WantedOption)
  *
  * After a reconnection, Ceph sends no ping until its search for a mon would have ended: 3 s times
  * a multiple that grows with each search. If that is longer than the timeout, the daemon leaves the
- * new mon too, and so on for ever. So `mostMultiple` keeps the search shorter than the timeout.
+ * new mon too, and so on for ever. So `maxMultiple` keeps the search shorter than the timeout.
  */
 function pings(
   section: string,
-  { mostMultiple, interval, timeout }: Record<"mostMultiple" | "interval" | "timeout", string>,
+  { maxMultiple, interval, timeout }: Record<"maxMultiple" | "interval" | "timeout", string>,
 ): WantedOption[] {
   return [
-    { section, name: "mon_client_hunt_interval_max_multiple", value: mostMultiple },
+    { section, name: "mon_client_hunt_interval_max_multiple", value: maxMultiple },
     { section, name: "mon_client_ping_interval", value: interval },
     { section, name: "mon_client_ping_timeout", value: timeout },
   ];
@@ -56,12 +56,12 @@ function pings(
  */
 function promptPings(section: string, chosen: readonly WantedOption[]): WantedOption[] {
   const isShorter = chosen.some((each) => appliesTo(section, each) && isTimeoutBelow(12, each));
-  return pings(section, { mostMultiple: isShorter ? "1" : "3", interval: "3", timeout: "12" });
+  return pings(section, { maxMultiple: isShorter ? "1" : "3", interval: "3", timeout: "12" });
 }
 
 /** With these, it has left when a witness's election ends. A false alarm costs one reconnection. */
 const witnessPings = (section: string) =>
-  pings(section, { mostMultiple: "1", interval: "1", timeout: "4" });
+  pings(section, { maxMultiple: "1", interval: "1", timeout: "4" });
 
 /**
  * Beside a user's pings, our timeout may be shorter than the interval or the search, and our grace
@@ -81,8 +81,8 @@ function isTimeoutBelow(seconds: number, { name, value }: WantedOption): boolean
 
 /**
  * Whether a user's option relies on our `timer`. With Ceph's interval of 10 s, a short timeout can
- * end between two pings, and the daemon then leaves a healthy mon again and again. The same goes
- * for Ceph's search of up to 30 s.
+ * end between two pings, and the daemon then leaves a healthy mon again and again. A short
+ * timeout can also end during Ceph's search for a mon, which takes up to 30 s by default.
  */
 export function reliesOn(timer: WantedOption, option: WantedOption): boolean {
   const isOtherPing = isPingOf(timer.section, timer) && timer.name !== option.name;
@@ -181,7 +181,7 @@ export function timerGroups(
       conflictsWith: (option) => isPingOf("mgr", option) || isTooSlowForMgrGrace(option),
     },
     // RGWs and other programs with librados get new maps from their mon. The kernel has its own
-    // timer. Without witnesses, only that stays on which a user's timeout relies.
+    // timer. Without witnesses, these options stay only if a user's timeout relies on them.
     {
       options: witnessPings("client"),
       suitsLargeClusters: false,

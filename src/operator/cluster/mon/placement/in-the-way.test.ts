@@ -182,7 +182,12 @@ describe("under an anti-affinity among the mons", () => {
   test("a mon stays if its node comes back in time", async () => {
     const world = await start("xyzy", apart);
     await cutPower(world, "node2");
-    await runFor(world, 480, 60);
+    // after each pass, because the next one would take back a mon that was dismissed too early
+    for (let seconds = 0; seconds < 480; seconds += 30) {
+      await world.reconcile(request);
+      expect(await monsOf(world)).toMatchObject({ endpoints: "abc", deployments: "abc" });
+      await world.clock.advance(30_000);
+    }
     await restorePower(world, "node2");
     await runFor(world, 300, 60);
 

@@ -598,6 +598,7 @@ describe("the command reports no success", () => {
     await expect(scene.run()).rejects.toThrow("may still need a recovery");
     await scene.world.settle();
 
+    expect((await scene.get(sign))?.metadata.name).toBe("jackdaw-recovery");
     expect(await scene.get(identity)).toBeUndefined();
     await expect(scene.run()).rejects.toThrow("the command has begun to read the nodes");
   });

@@ -210,5 +210,5 @@ describe.each(networks)("with mons $title, no witness acts", ({ isHost }) => {
   );
 
   noActWhile("while the daemons restart with CPU limits", limitCpus);
-  noActWhile("under these limits on overloaded cores", overloadCores, overloadMinutes + 20);
+  noActWhile("under these limits on overloaded cores", overloadCores, overloadMinutes + 30);
 });

@@ -38,14 +38,13 @@ export async function startClientLoad(
   await eventually("the client works", () => toolbox(["test", "-e", `${folder}/started`]));
 }
 
-/** Ends it, has it look at everything it wrote once more, and gives what it saw. */
-export async function endClientLoad(): Promise<ClientLoad> {
+/** Ends it, gives it `seconds` to look at everything it wrote once more, and gives what it saw. */
+export async function endClientLoad(seconds = 120): Promise<ClientLoad> {
   await toolbox(["touch", `${folder}/stop`]);
+  const read = `cat ${folder}/result.json || { tail ${folder}/log >&2; exit 1; }`;
   return eventually(
     "the client has looked at all it wrote",
-    async () => JSON.parse(await toolbox(["cat", `${folder}/result.json`])) as ClientLoad,
-    {
-      seconds: 120,
-    },
+    async () => JSON.parse(await toolbox(["/bin/bash", "-c", read])) as ClientLoad,
+    { seconds },
   );
 }

@@ -32,18 +32,19 @@ export async function startFileLoad(filesystem: string): Promise<void> {
 
 const linesOf = (text: string) => text.split("\n").filter((line) => line !== "");
 
-/** Ends it, and reads all files through a new mount, which has no cache. */
-export async function endFileLoad(): Promise<FileLoad> {
+/** Ends it, and reads all files within `seconds`, through a new mount, which has no cache. */
+export async function endFileLoad(seconds = 120): Promise<FileLoad> {
   await eventually("the client has ended", () =>
     fuseClient.run("cd /tmp/load; touch stop; test -e ended"),
   );
   await fuseClient.unmount("/mnt");
   await fuseClient.mount((await fuseClient.run("cat /tmp/load/filesystem")).trim(), "/mnt");
   const errors = await fuseClient.run("head -3 /tmp/load/errors");
-  const bad = await fuseClient.run(`cd /tmp/load
+  const compare = `cd /tmp/load
     while read -r number _; do
       [ "$(</mnt/load/$number)" = $number ] || echo "file $number differs"
-    done <written`);
+    done <written`;
+  const bad = await fuseClient.run(compare, seconds);
   await fuseClient.unmount("/mnt");
   const log = await fuseClient.run("cut -d' ' -f2 /tmp/load/written");
   const times = log.trim().split("\n").map(Number);

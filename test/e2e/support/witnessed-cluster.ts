@@ -199,11 +199,15 @@ export async function endure(title: string, fault: () => Promise<unknown>) {
   await fault();
 
   await whenWatched();
-  const objects = await endClientLoad();
-  const files = await endFileLoad();
   const acts = (await loggedActs()).slice(before.logged.length);
+  process.stdout.write(`${title}: the acts are ${JSON.stringify(acts)}\n`);
+  // OSDs with a CPU limit need minutes to return the writes of an hour
+  const objects = await endClientLoad(slowly.seconds);
+  const files = await endFileLoad(slowly.seconds);
   const pauses = { objects: objects.longestWrite[0], files: files.longestPause };
-  process.stdout.write(`${title}: ${JSON.stringify({ acts, pauses })}\n`);
+  process.stdout.write(`${title}: the pauses are ${JSON.stringify(pauses)}\n`);
+  // the clients have run on, so an act may have come later
+  expect((await loggedActs()).slice(before.logged.length)).toEqual(acts);
   expect([objects.bad, files.bad, files.errors]).toEqual([[], [], []]);
   expect(Math.min(objects.written, files.written)).toBeGreaterThan(0);
   // each act is in the cluster log

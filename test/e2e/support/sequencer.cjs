@@ -58,6 +58,7 @@ const alone = [
   "master-zone-alone",
   "mds-failover-alone",
   "mirroring-alone",
+  "mon-return-alone",
   "mon-session-alone",
   "object-lock-alone",
   "one-name-alone",

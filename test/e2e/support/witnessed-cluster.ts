@@ -171,20 +171,29 @@ export async function whenWitnessesWatch(): Promise<void> {
   await eventually("each witness watches all daemons", attempt, slowly);
 }
 
-/** All acts of witnesses that the cluster log has, in their order, such as `marked down osd.1`. */
-async function loggedActs(): Promise<string[]> {
-  const entries = await ceph<{ message: string }[]>("log", "last", "10000", "info", "cluster");
-  return entries.flatMap(
-    ({ message }) => /^witness of mon\.\w+: ([^:]+):/.exec(message)?.[1] ?? [],
-  );
+interface LogEntry {
+  readonly stamp: string;
+  readonly message: string;
 }
 
-/** The commands with which a witness can act, by Ceph's own record of them. */
-async function auditedActs(): Promise<number> {
-  const entries = await ceph<{ message: string }[]>("log", "last", "10000", "info", "audit");
-  const isAct = /entity='(?:mon\.|admin socket)'.*(?:osd down|mds fail|mgr fail|quorum enter)/;
-  return entries.filter(({ message }) => isAct.test(message)).length;
+/**
+ * Resolves to a function that gives the messages that a channel has got since this call. The mons
+ * drop their oldest entries, so a count would not tell which ones are new.
+ */
+async function followLog(channel: "cluster" | "audit"): Promise<() => Promise<string[]>> {
+  const read = () => ceph<LogEntry[]>("log", "last", "10000", "info", channel);
+  const keyOf = ({ stamp, message }: LogEntry) => `${stamp} ${message}`;
+  const earlier = new Set((await read()).map(keyOf));
+  return async () =>
+    (await read()).filter((entry) => !earlier.has(keyOf(entry))).map(({ message }) => message);
 }
+
+/** The acts of witnesses among messages of the cluster log, such as `marked down osd.1`. */
+const actsAmong = (messages: readonly string[]) =>
+  messages.flatMap((message) => /^witness of mon\.\w+: ([^:]+):/.exec(message)?.[1] ?? []);
+
+/** A command with which a witness can act, in Ceph's own record of it. */
+const auditedAct = /entity='(?:mon\.|admin socket)'.*(?:osd down|mds fail|mgr fail|quorum enter)/;
 
 /**
  * Runs a fault while clients write to the pool and to the file system, and checks that no write has
@@ -192,14 +201,15 @@ async function auditedActs(): Promise<number> {
  */
 export async function endure(title: string, fault: () => Promise<unknown>) {
   await whenWatched();
-  const before = { logged: await loggedActs(), audited: await auditedActs() };
+  const logged = await followLog("cluster");
+  const audited = await followLog("audit");
   await startClientLoad("blocks", undefined, 0.5);
   await startFileLoad("myfs");
 
   await fault();
 
   await whenWatched();
-  const acts = (await loggedActs()).slice(before.logged.length);
+  const acts = actsAmong(await logged());
   process.stdout.write(`${title}: the acts are ${JSON.stringify(acts)}\n`);
   // OSDs with a CPU limit need minutes to return the writes of an hour
   const objects = await endClientLoad(slowly.seconds);
@@ -207,11 +217,11 @@ export async function endure(title: string, fault: () => Promise<unknown>) {
   const pauses = { objects: objects.longestWrite[0], files: files.longestPause };
   process.stdout.write(`${title}: the pauses are ${JSON.stringify(pauses)}\n`);
   // the clients have run on, so an act may have come later
-  expect((await loggedActs()).slice(before.logged.length)).toEqual(acts);
+  expect(actsAmong(await logged())).toEqual(acts);
   expect([objects.bad, files.bad, files.errors]).toEqual([[], [], []]);
   expect(Math.min(objects.written, files.written)).toBeGreaterThan(0);
   // each act is in the cluster log
-  expect((await auditedActs()) > before.audited).toBe(acts.length > 0);
+  expect((await audited()).some((message) => auditedAct.test(message))).toBe(acts.length > 0);
   return { acts, pauses };
 }
 

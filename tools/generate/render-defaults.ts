@@ -34,7 +34,7 @@ In a cluster with [witnesses](../operate/node-loss.md), the operator also sets t
 | --- | --- | --- | --- | --- | --- |
 | \`osd\`, \`mds\`, \`mgr\`, \`client\` | \`mon_client_ping_interval\`, \`mon_client_ping_timeout\` | 1 s, 4 s | 10 s, 30 s | A daemon or a client has left a dead mon when the early election ends | one of the two, or \`mon_client_hunt_interval\` or its multiples |
 | \`osd\` | \`osd_pool_default_read_lease_ratio\` | 0.4 | 0.8 | A PG waits at most 8 s for the read lease of a dead OSD. The operator sets this only if all OSDs have the device class \`ssd\` or \`nvme\` | \`osd_heartbeat_grace\` |
-| \`mds\` | \`mds_reconnect_timeout\` | 70 s | 45 s | An earlier failover does not evict clients earlier | \`mds_beacon_grace\` below 15 s |
+| \`mds\` | \`mds_reconnect_timeout\` | 75 s | 45 s | An earlier failover does not evict clients earlier | \`mds_beacon_grace\` below 15 s |
 
 Wherever the operator sets the pings, it also sets \`mon_client_hunt_interval_max_multiple\`: to 3 with the timeout of 12 s, and to 1 with a shorter timeout, even if you have set that timeout. Ceph's default is 10. If you choose your own values, keep the timeout above this multiple times \`mon_client_hunt_interval\`, which is 3 s. Otherwise a daemon that has lost its mon once may never stop reconnecting.
 

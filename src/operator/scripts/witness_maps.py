@@ -21,9 +21,9 @@ USUAL_TIMERS = {
     "mgr": {"mon_mgr_beacon_grace": 30},
 }
 
-# A new MDS evicts the clients that do not reconnect in time. It starts up to 25 s earlier with a witness, so it must wait that much longer.
+# A new MDS evicts the clients that do not reconnect in time. It starts up to 30 s earlier with a witness, so it must wait that much longer.
 # These are the operator's values, for which that holds. With others, a client might survive a cut only without the witness.
-RECONNECT_SECONDS, MON_DOWN_GRACE = 70, 15
+RECONNECT_SECONDS, MON_DOWN_GRACE = 75, 15
 
 Options = list[tuple[str, str]]
 

@@ -35,7 +35,7 @@ class MapsTest(TestCase):
             "config dump": [
                 {"name": "mon_mgr_beacon_grace", "value": "15"},
                 {"name": "mds_beacon_mon_down_grace", "value": "15"},
-                {"name": "mds_reconnect_timeout", "value": "70.000000"},
+                {"name": "mds_reconnect_timeout", "value": "75.000000"},
             ],
             "node ls": {
                 "mon": {"node1": ["a"], "node2": ["b"], "node3": ["c"]},

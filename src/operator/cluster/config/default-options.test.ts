@@ -230,7 +230,7 @@ describe("the timers of the witnesses", () => {
       [
         "client interval=1",
         "client timeout=4",
-        "mds mds_reconnect_timeout=70",
+        "mds mds_reconnect_timeout=75",
         "mds interval=1",
         "mds timeout=4",
         "mgr interval=1",
@@ -292,7 +292,7 @@ describe("the timers of the witnesses", () => {
 
   test.each([
     ["osd_heartbeat_grace", "osd osd_pool_default_read_lease_ratio=0.4"],
-    ["mds_beacon_grace", "mds mds_reconnect_timeout=70"],
+    ["mds_beacon_grace", "mds mds_reconnect_timeout=75"],
   ])("give way to a user's %s", (name, removed) => {
     const after = words(settle(withThem, { named: [setting("global", name, "6")] }));
 

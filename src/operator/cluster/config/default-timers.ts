@@ -194,12 +194,12 @@ export function timerGroups(
 }
 
 /**
- * A new MDS evicts the clients that do not reconnect within 45 s. It starts up to 25 s earlier with
- * witnesses, so a client on a node that is only cut off gets these 25 s back. With a grace below
+ * A new MDS evicts the clients that do not reconnect within 45 s. It starts up to 30 s earlier with
+ * witnesses, so a client on a node that is only cut off gets these 30 s back. With a grace below
  * Ceph's 15 s, the user has chosen an early failover already.
  */
 const longerReconnect: Readonly<TimerGroup> = {
-  options: [{ section: "mds", name: "mds_reconnect_timeout", value: "70" }],
+  options: [{ section: "mds", name: "mds_reconnect_timeout", value: "75" }],
   suitsLargeClusters: false,
   conflictsWith: ({ name, value }) => name === "mds_beacon_grace" && Number(value) < 15,
 };

@@ -45,7 +45,7 @@ async function timers(world: TestWorld): Promise<string[]> {
   return options.map(({ section, name, value }) => `${section} ${name}=${Number(value)}`);
 }
 
-const longerWait = "mds mds_reconnect_timeout=70";
+const longerWait = "mds mds_reconnect_timeout=75";
 
 describe("the witnesses", () => {
   test("are turned off and on with their timers, and no mon restarts", async () => {

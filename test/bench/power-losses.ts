@@ -236,19 +236,23 @@ async function makeMgrAClient(client: CephClient): Promise<void> {
     throw new Error("the mgr is no client of CephFS");
 }
 
-/**
- * Throws unless the clients use the lost mon as their names say. A library can change its mon at any
- * time. A row shows the longest pause of its clients, so one client on the lost mon is enough.
- */
+/** Throws unless each client has its session with the mon that its name says. */
 async function checkMons(client: CephClient, writers: Writers, { mons }: Stage): Promise<void> {
-  const mon = mons["the lost mon"];
-  const listed = await client.run("ceph", "tell", `mon.${mon}`, "sessions");
-  const ids = (JSON.parse(listed) as { global_id: number }[]).map(({ global_id }) => global_id);
-  for (const [name, { lines }] of writers) {
-    const isOnLostMon = lines().some(({ client: id }) => id !== null && ids.includes(id));
-    if (isOnLostMon !== name.endsWith("the lost mon"))
-      throw new Error(
-        `${isOnLostMon ? "a" : "no"} client of ${name} has a session with mon ${mon}`,
+  const clientsOfMon = async (side: Side) => {
+    const listed = await client.run("ceph", "tell", `mon.${mons[side]}`, "sessions");
+    const sessions = JSON.parse(listed) as { global_id: number }[];
+    return { side, ids: sessions.map(({ global_id }) => global_id) };
+  };
+  for (const { side, ids } of await Promise.all(sides.map(clientsOfMon))) {
+    for (const [name, { lines }] of writers) {
+      const isExpected = name.endsWith(side);
+      const stray = lines().find(
+        ({ client: id }) => id !== null && ids.includes(id) !== isExpected,
       );
+      if (stray !== undefined)
+        throw new Error(
+          `client.${stray.client} (${name}) has ${isExpected ? "no" : "a"} session with mon ${mons[side]}`,
+        );
+    }
   }
 }

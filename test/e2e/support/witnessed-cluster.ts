@@ -206,14 +206,16 @@ export async function endure(title: string, fault: () => Promise<unknown>) {
   await startClientLoad("blocks", undefined, 0.5);
   await startFileLoad("myfs");
 
+  const began = Date.now();
   await fault();
+  // the clients read back all that they wrote, so a long fault needs more time for that
+  const readingSeconds = Math.max(120, (Date.now() - began) / 1000 / 6);
 
   await whenWatched();
   const acts = actsAmong(await logged());
   process.stdout.write(`${title}: the acts are ${JSON.stringify(acts)}\n`);
-  // OSDs with a CPU limit need minutes to return the writes of an hour
-  const objects = await endClientLoad(slowly.seconds);
-  const files = await endFileLoad(slowly.seconds);
+  const objects = await endClientLoad(readingSeconds);
+  const files = await endFileLoad(readingSeconds);
   const pauses = { objects: objects.longestWrite[0], files: files.longestPause };
   process.stdout.write(`${title}: the pauses are ${JSON.stringify(pauses)}\n`);
   // the clients have run on, so an act may have come later

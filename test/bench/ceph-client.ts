@@ -17,6 +17,8 @@ export interface Reporter<T> {
   readonly finish: () => Promise<void>;
   /** Kills the program. Its sessions with CephFS stay, and the next MDS waits for them. */
   readonly stop: () => void;
+  /** Absent if the program runs under another kernel. */
+  readonly signal?: (name: NodeJS.Signals) => void;
 }
 
 /**
@@ -97,6 +99,7 @@ export async function cephClient(node = 1, firstMon?: string): Promise<CephClien
             throw new Error(`${file} has ended with ${child.exitCode ?? child.signalCode}`);
         },
         stop: () => void child.kill("SIGKILL"),
+        signal: (name) => void child.kill(name),
       };
     },
   };

@@ -106,6 +106,8 @@ async function losePower(title: string, loss: Loss): Promise<Figures> {
     const what = `${stage.node} loses its power; its mon ${stage.mons["the lost mon"]} is ${leader}`;
     process.stdout.write(`\n${title}: ${what}\n`);
     const journal = [stamped(what)];
+    // from now on, the libraries may choose any mon
+    for (const { signal } of writers.values()) signal?.("SIGUSR1");
     const began = Date.now();
     const { pauses, recovered } = await withoutPower(stage.node, async () => {
       await allHaveWritten(writers, writesAfterRecovery);
@@ -204,10 +206,10 @@ async function clientsOf({ cephfsOn, hasS3Service }: Loss, stage: Stage): Promis
   for (const side of sides) {
     const mon = stage.mons[side];
     const onMon = await cephClient(numberOf(sparedNode), mon);
-    starters[`librbd on ${side}`] = () => onMon.start("steady_client.py", "RBD");
+    starters[`librbd on ${side}`] = () => onMon.start("steady_client.py", "RBD", mon);
     starters[`kernel RBD on ${side}`] = () => startKernelClient("kernel-RBD", access, mon);
     if (side !== cephfsOn) continue;
-    starters[`libcephfs on ${side}`] = () => onMon.start("steady_client.py", "CephFS");
+    starters[`libcephfs on ${side}`] = () => onMon.start("steady_client.py", "CephFS", mon);
     starters[`kernel CephFS on ${side}`] = () => startKernelClient("kernel-CephFS", access, mon);
   }
   const client = await cephClient(numberOf(sparedNode));

@@ -2,11 +2,12 @@
 
 Each thread is a client of its own. CEPH_ARGS has the mons and the admin's key. The arguments are one of:
 
-    RBD                          CephFS
+    RBD [MON_NAME]               CephFS [MON_NAME]
     kernel-RBD MON KEY           kernel-CephFS MON KEY
     S3 HOST:PORT ACCESS_KEY SECRET_KEY
 
-MON is the address of the mon with which the kernel begins. After SIGTERM, it finishes its writes, and unmounts and unmaps.
+The libraries reconnect only to MON_NAME until SIGUSR1. MON is the address of the mon with which the kernel begins.
+After SIGTERM, it finishes its writes, and unmounts and unmaps.
 """
 import atexit
 import base64
@@ -51,6 +52,21 @@ def connect() -> rados.Rados:
     return cluster
 
 
+def stay_with_mon(cluster: rados.Rados) -> None:
+    """If a ping is answered before the library has looked at the last answer, it takes the mon for dead, and chooses any mon."""
+    if len(sys.argv) == 2:
+        return
+    _, monmap, _ = cluster.mon_command(json.dumps({"prefix": "mon dump", "format": "json"}), b"")
+    rank = next(mon["rank"] for mon in json.loads(monmap)["mons"] if mon["name"] == sys.argv[2])
+    cluster.conf_set("mon_client_target_rank", str(rank))
+    staying.append(cluster)
+
+
+def allow_any_mon(*_: object) -> None:
+    for cluster in staying:
+        cluster.conf_set("mon_client_target_rank", "-1")
+
+
 def create_image(pool: rados.Ioctx, thread: int) -> str:
     name = f"steady-{RUN}-{thread}"
     rbd.RBD().create(pool, name, PLACES * OBJECT_SIZE, old_format=False, features=rbd.RBD_FEATURE_LAYERING)
@@ -59,14 +75,18 @@ def create_image(pool: rados.Ioctx, thread: int) -> str:
 
 def rbd_client(thread: int) -> Client:
     cluster = connect()
+    stay_with_mon(cluster)
     pool = cluster.open_ioctx("images")
     image = rbd.Image(pool, create_image(pool, thread))
     return Client(cluster.get_instance_id(), lambda place: image.write(DATA, place * OBJECT_SIZE))
 
 
 def cephfs_client(thread: int) -> Client:
-    files = cephfs.LibCephFS(rados_inst=connect())
+    cluster = connect()
+    files = cephfs.LibCephFS(rados_inst=cluster)
     files.mount()
+    # the mount shares these options, but knows the ranks of the mons only now
+    stay_with_mon(cluster)
     atexit.register(files.shutdown)
     # clients that share a directory wait for each other's locks
     folder = f"/steady-{RUN}-{thread}"
@@ -186,7 +206,9 @@ CLIENTS = {
     "S3": s3_client,
 }
 ending = threading.Event()
+staying: list[rados.Rados] = []
 signal.signal(signal.SIGTERM, lambda *_: ending.set())
+signal.signal(signal.SIGUSR1, allow_any_mon)
 threads = [threading.Thread(target=work, args=(number, CLIENTS[sys.argv[1]](number))) for number in range(THREADS)]
 for each in threads:
     each.start()

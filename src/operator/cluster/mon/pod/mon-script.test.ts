@@ -10,7 +10,7 @@ import monScript from "./mon.sh";
 
 /**
  * Programs of Ceph and the system. Other mons never answer, and `ceph-mon --mkfs` creates a store
- * only if it should.
+ * only if it should. What the script does in the background ends where it would first sleep.
  */
 const programs = `
 timeout() { return 1; }
@@ -29,9 +29,12 @@ ceph-mon() {
     --mkfs) [ -z "\${MAKES_STORE:-}" ] || mkdir "$5/store.db" ;;
   esac
 }
+sleep() { exit; }
 keep_witness() { :; }
 exec() { echo "$@" >&2; }
 `;
+
+const mon = "ceph-mon --id=a --default-ms-connection-idle-timeout=30";
 
 let root: string;
 beforeEach(() => {
@@ -85,12 +88,10 @@ test("a mon starts with its store, and creates it first if it is missing", () =>
   // a new cluster has no mon z, so the mon keeps the usual timeouts
   const node = { NODE_NAME: "node1", MGR_MODULES: "iostat", MON_MEMBERS: "z" };
 
-  expect(start(node, "its cluster")).toBe("ceph-mon --id=a");
+  expect(start(node, "its cluster")).toBe(mon);
   rmSync(join(root, "var"), { recursive: true });
   rmSync(join(root, "tmp"), { recursive: true });
-  expect(start({ ...node, MAKES_STORE: "yes" })).toBe(
-    "ceph-mon --id=a --mgr-initial-modules=iostat",
-  );
+  expect(start({ ...node, MAKES_STORE: "yes" })).toBe(`${mon} --mgr-initial-modules=iostat`);
 });
 
 test.each([
@@ -101,9 +102,7 @@ test.each([
   ],
   ["keeps its file with a Ceph release whose mons compare these files", {}, "another cluster"],
 ])("a mon whose key was rotated starts, and %s", (_name, env, key) => {
-  expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe(
-    "ceph-mon --id=a",
-  );
+  expect(start({ NODE_NAME: "node1", ...env }, "another cluster", "its-fsid")).toBe(mon);
   expect(readFileSync(join(root, "var/lib/ceph/mon/ceph-a/keyring"), "utf8")).toContain(
     `[mon.]\n\tkey = ${key}\n`,
   );
@@ -113,7 +112,7 @@ test("a new cluster's mon has short timeouts for a minute, and then nothing outr
   // the admin socket is silent at first, and again after the minute
   const later = `
 command exec 3>&2
-sleep() { echo "sleep $1" >&3; slept=$1; }
+sleep() { [ "\${FUNCNAME[1]:-}" != restore_idle_timeout ] || exit; echo "sleep $1" >&3; slept=$1; }
 python3() { [ "\${slept:-60}" != 60 ] && echo "\${@: -3}" >&3; }
 keep_witness() { echo witness >&3; }
 exec() { wait; echo "$@" >&3; }
@@ -137,7 +136,7 @@ exec() { wait; echo "$@" >&3; }
     "config unset mon_election_timeout 0.3",
     "config unset paxos_min_wait 0.01",
     "witness",
-    "ceph-mon --id=a --mgr-initial-modules=",
+    `${mon} --mgr-initial-modules=`,
   ]);
 });
 
@@ -146,7 +145,6 @@ test("a mon that gets a new store in an existing cluster keeps the timeouts of t
   const withQuorum = `
 command exec 3>&2
 timeout() { return 0; }
-sleep() { :; }
 python3() { echo "\${@: -3}" >&3; }
 keep_witness() { echo witness >&3; }
 exec() { wait; echo "$@" >&3; }
@@ -162,7 +160,35 @@ exec() { wait; echo "$@" >&3; }
       ADMIN_SOCKET: "",
       PROGRAMS: withQuorum,
     }),
-  ).toBe("witness\nceph-mon --id=a --mgr-initial-modules=");
+  ).toBe(`witness\n${mon} --mgr-initial-modules=`);
+});
+
+test("a mon returns to Ceph's idle timeout once it is in the quorum", () => {
+  // the admin socket is silent at first, and the first change fails
+  const answers = `
+command exec 3>&2
+states=(silent probing synchronizing peon peon) round=-1
+sleep() { echo "sleep $1" >&3; round=$((round + 1)); }
+timeout() {
+  case $6,$round in
+    mon_status,0) return 124 ;;
+    mon_status,*) echo '{"name":"a","state":"'\${states[round]}'"}' ;;
+    *) echo "\${@:6}" >&3; [ $round = 4 ] ;;
+  esac
+}
+keep_witness() { wait; }
+exec() { wait; }
+`;
+
+  expect(start({ PROGRAMS: answers }, "its cluster").split("\n")).toEqual([
+    "sleep 60",
+    "sleep 20",
+    "sleep 20",
+    "sleep 20",
+    "injectargs --default-ms-connection-idle-timeout=900",
+    "sleep 20",
+    "injectargs --default-ms-connection-idle-timeout=900",
+  ]);
 });
 
 test.each([

@@ -8,6 +8,7 @@
 set -eu
 store=/var/lib/ceph/mon/ceph-$MON_ID
 keyring=/etc/ceph/keyring-store/keyring
+socket=/run/ceph/ceph-mon.$MON_ID.asok
 fail() { echo "$*" | tee /tmp/termination-log >&2; exit 1; }
 has_quorum() {
   [ -n "$1" ] && timeout 20 ceph --connect-timeout=15 --name=mon. "--keyring=$keyring" "--mon-host=$1" quorum_status </dev/null >/dev/null 2>&1
@@ -17,8 +18,17 @@ mon_key() { sed -n '/^\[mon\.\]/,/^\[[^m]/s/^[[:space:]]*key *= *//p' "$1" | hea
 # differ may never elect a leader while one mon is down.
 short_timeouts() {
   for option in mon_probe_timeout=0.2 mon_election_timeout=0.3 paxos_min_wait=0.01; do
-    python3 -E -S -c "$ADMIN_SOCKET" "/run/ceph/ceph-mon.$MON_ID.asok" "config $1" "${option%%=*}" "${option#*=}" || return
+    python3 -E -S -c "$ADMIN_SOCKET" "$socket" "config $1" "${option%%=*}" "${option#*=}" || return
   done
+}
+# A mon can refuse a peer that returns from a loss of power until their old connection has been idle for too long, by default 15 minutes.
+# A connection keeps the timeout with which it was made, and a mon connects to its peers when it starts. So it starts with a short timeout,
+# and then returns to Ceph's: the mgr never answers a mon's reports, and never frees a connection that the mon has given up.
+idle_timeout=--default-ms-connection-idle-timeout
+restore_idle_timeout() {
+  ask() { timeout 20 ceph --admin-daemon "$socket" --format=json "$@" </dev/null 2>/dev/null; }
+  sleep 60
+  until [[ $(ask mon_status) =~ \"state\":\ ?\"(leader|peon)\" ]] && ask injectargs "$idle_timeout=900" >/dev/null; do sleep 20; done
 }
 
 denied=$(install -d -o ceph -g ceph "$store" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || fail "$denied"
@@ -73,6 +83,7 @@ else
   [[ $letters != "$MON_MEMBERS",* || -n ${CLUSTER_EXISTS:-} ]] || is_founder=yes
 fi
 (
+  restore_idle_timeout &
   if [ -n "$is_founder" ]; then
     until short_timeouts set 2>/dev/null; do sleep 0.1; done
     sleep 60
@@ -81,4 +92,4 @@ fi
   # the witness changes the election timeout too, so it comes second
   keep_witness
 ) &
-exec ceph-mon "$@" ${first[@]+"${first[@]}"}
+exec ceph-mon "$@" "$idle_timeout=30" ${first[@]+"${first[@]}"}

@@ -26,9 +26,9 @@ short_timeouts() {
 # and then returns to Ceph's: the mgr never answers a mon's reports, and never frees a connection that the mon has given up.
 idle_timeout=--default-ms-connection-idle-timeout
 restore_idle_timeout() {
-  ask() { timeout 20 ceph --admin-daemon "$socket" --format=json "$@" </dev/null 2>/dev/null; }
+  ask() { timeout 20 ceph --admin-daemon "$socket" --format=json "$@" </dev/null; }
   sleep 60
-  until [[ $(ask mon_status) =~ \"state\":\ ?\"(leader|peon)\" ]] && ask injectargs "$idle_timeout=900" >/dev/null; do sleep 20; done
+  until [[ $(ask mon_status 2>/dev/null) =~ \"state\":\ ?\"(leader|peon)\" ]] && ask injectargs "$idle_timeout=900" >/dev/null; do sleep 20; done
 }
 
 denied=$(install -d -o ceph -g ceph "$store" /var/log/ceph /var/lib/ceph/crash /var/lib/ceph/crash/posted /run/ceph 2>&1) || fail "$denied"

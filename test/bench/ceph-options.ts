@@ -16,13 +16,16 @@ export function ourDefaults(config: CephConfig): readonly WantedOption[] {
   return defaultOptions(empty, [], named).options;
 }
 
+/** Jackdaw's mons have it while they start. Without it, a node's return can take 15 minutes. */
+const idleTimeout = { section: "mon", name: "ms_connection_idle_timeout", value: "30" };
+
 /**
  * `config` with the options that Jackdaw gives a new cluster without witnesses. They shorten pauses under any
  * operator, so a fair comparison gives them to all.
  */
 export function withOurDefaults(config: CephConfig): CephConfig {
   const all = { ...config };
-  for (const { section, name, value } of ourDefaults(config))
+  for (const { section, name, value } of [...ourDefaults(config), idleTimeout])
     all[section] = { ...all[section], [name]: value };
   return all;
 }

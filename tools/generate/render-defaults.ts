@@ -38,6 +38,9 @@ In a cluster with [witnesses](../operate/node-loss.md), the operator also sets t
 
 Wherever the operator sets the pings, it also sets \`mon_client_hunt_interval_max_multiple\`: to 3 with the timeout of 12 s, and to 1 with a shorter timeout, even if you have set that timeout. Ceph's default is 10. If you choose your own values, keep the timeout above this multiple times \`mon_client_hunt_interval\`, which is 3 s. Otherwise a daemon that has lost its mon once may never stop reconnecting.
 
+Each mon starts with an \`ms_connection_idle_timeout\` of 30 s, and returns to Ceph's 900 s after a minute, once it is in the quorum. The connections that it has made until then keep the short timeout.
+This lets another mon [rejoin the quorum after a loss of power](../troubleshoot/dead-nodes.md#the-mons-hold-elections-after-a-node-has-returned). If you set this option for the mons, your value replaces both.
+
 To use your own value, set the option in \`cephConfig\`. Avoid setting the option directly in Ceph, because Ceph does not record who set a value. If your value is the same as the operator's value in a table, the operator assumes that it set the value itself, and may remove the value later.
 
 Some of these options work only together, as a group. If a value in your \`cephConfig\` conflicts with one option of a group, the operator also removes its defaults for the other options of that group.

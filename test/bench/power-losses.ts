@@ -22,7 +22,7 @@ import {
   type Writers,
   withWriters,
 } from "./steady-clients.ts";
-import { arrange, cephfsSessions, whole } from "./whole-cluster.ts";
+import { allDaemonsRun, arrange, cephfsSessions, whole } from "./whole-cluster.ts";
 
 /** Whom a client talks to when the power is lost. */
 type Side = "the lost mon" | "another mon";
@@ -54,6 +54,7 @@ interface Stage {
 /** What the rows begin with that gather the figures of all losses. */
 export const everyLoss = "every loss of power";
 
+const powerIsBack = "the power is back";
 const sides: readonly Side[] = ["another mon", "the lost mon"];
 const rbdClients = sides.flatMap((side) => [`librbd on ${side}`, `kernel RBD on ${side}`]);
 const livingS3 = "S3 through the living RGW";
@@ -96,7 +97,9 @@ async function losePower(title: string, loss: Loss): Promise<Figures> {
   const client = await cephClient(numberOf(sparedNode));
   const stage = await settingUp(() => setStage(client, loss));
   const starters = await settingUp(() => clientsOf(loss, stage));
-  return withWriters(starters, async (writers) => {
+  const journal: string[] = [];
+  const note = (what: string) => void journal.push(stamped(what));
+  const { figures, began, recovered } = await withWriters(starters, async (writers) => {
     await settingUp(async () => {
       await makeMgrAClient(client);
       await checkMons(client, writers, stage);
@@ -105,28 +108,31 @@ async function losePower(title: string, loss: Loss): Promise<Figures> {
     const leader = stage.losesLeader ? "the leader" : "not the leader";
     const what = `${stage.node} loses its power; its mon ${stage.mons["the lost mon"]} is ${leader}`;
     process.stdout.write(`\n${title}: ${what}\n`);
-    const journal = [stamped(what)];
+    note(what);
     // from now on, the libraries may choose any mon
     for (const { signal } of writers.values()) signal?.("SIGUSR1");
-    const began = Date.now();
-    const { pauses, recovered } = await withoutPower(stage.node, async () => {
+    const lostAt = Date.now();
+    const { pauses, writingAt } = await withoutPower(stage.node, async () => {
       await allHaveWritten(writers, writesAfterRecovery);
-      return { pauses: pauseFigures(title, writers, began), recovered: Date.now() };
+      return { pauses: pauseFigures(title, writers, lostAt), writingAt: Date.now() };
     });
-    journal.push(stamped("the power is back"));
-    const afterwards = await measureReturn(client, writers, recovered, journal);
-    await writeJournal(title, [...journal, ...(await clusterLog(client, began))]);
-    const gathered = [...rbdClients, livingS3].map((name): [string, number] => [
-      pauseRow(everyLoss, name),
-      pauses[pauseRow(title, name)] ?? Number.NaN,
-    ]);
-    return {
-      ...pauses,
-      ...Object.fromEntries(gathered),
-      [`${everyLoss}: the lost mon was the leader (1) or not (0)`]: Number(stage.losesLeader),
-      ...afterwards,
-    };
+    note(powerIsBack);
+    const afterwards = await measureReturn(client, writers, writingAt, note);
+    return { figures: { ...pauses, ...afterwards }, began: lostAt, recovered: writingAt };
   });
+  // the clients have ended, because on two cores they would prolong the recovery by minutes
+  const isWholeAt = await withObserver(client, (ceph) => whole(ceph, note));
+  await writeJournal(title, [...journal, ...(await clusterLog(client, began))]);
+  const gathered = [...rbdClients, livingS3].map((name): [string, number] => [
+    pauseRow(everyLoss, name),
+    figures[pauseRow(title, name)] ?? Number.NaN,
+  ]);
+  return {
+    ...figures,
+    [`${powerIsBack}: until all is whole, s`]: (isWholeAt - recovered) / 1000,
+    ...Object.fromEntries(gathered),
+    [`${everyLoss}: the lost mon was the leader (1) or not (0)`]: Number(stage.losesLeader),
+  };
 }
 
 async function withoutPower<T>(node: string, work: () => Promise<T>): Promise<T> {
@@ -138,26 +144,23 @@ async function withoutPower<T>(node: string, work: () => Promise<T>): Promise<T>
   }
 }
 
-/** What the clients feel of the node's return, until the cluster is whole. */
+/** What the clients feel of the node's return, until all daemons run. */
 async function measureReturn(
   client: CephClient,
   writers: Writers,
   began: number,
-  journal: string[],
+  note: (what: string) => void,
 ): Promise<Figures> {
   // an observer from before the loss may still wait for the lost mon, and know of no damage
-  const isWholeAt = await withObserver(client, (ceph) =>
-    whole(ceph, (missing) => journal.push(stamped(missing))),
-  );
+  const allRunAt = await withObserver(client, (ceph) => allDaemonsRun(ceph, note));
   await allHaveWritten(writers);
-  const title = "the power is back";
-  const figures = pauseFigures(title, writers, began);
+  const figures = pauseFigures(powerIsBack, writers, began);
   const longest = Math.max(
-    ...[...writers.keys()].map((name) => figures[pauseRow(title, name)] ?? 0),
+    ...[...writers.keys()].map((name) => figures[pauseRow(powerIsBack, name)] ?? 0),
   );
   return {
-    [pauseRow(title, "any client")]: longest,
-    [`${title}: until all is whole, s`]: (isWholeAt - began) / 1000,
+    [pauseRow(powerIsBack, "any client")]: longest,
+    [`${powerIsBack}: until all daemons run, s`]: (allRunAt - began) / 1000,
   };
 }
 

@@ -14,7 +14,7 @@ import { activeMds, daemonCounts, daemonPods, podOf } from "./daemon-pods.ts";
  */
 export async function arrange(client: CephClient, ceph: CephObserver): Promise<void> {
   await ceph.first("Ceph answers", () => true);
-  if (missingIn(ceph.since(Date.now()), await daemonPods()).length > 0) await whole(ceph);
+  if (missingIn(ceph.since(Date.now()), await daemonPods(), isWhole).length > 0) await whole(ceph);
   // the benchmark's own clients are Ceph's admin, and only a scene that failed leaves one behind
   for (const { id, user } of await cephfsSessions(client))
     if (user === "admin")
@@ -34,12 +34,21 @@ export async function cephfsSessions(client: CephClient): Promise<{ id: number; 
  * Waits until all daemons have run, and all PGs have been clean, for 6 s: the mgr's figures may be
  * 5 s old. Resolves to when that began. `note` hears what is missing at each look.
  */
-export async function whole(
-  ceph: CephObserver,
-  note: (missing: string) => void = () => {},
-): Promise<number> {
+export function whole(ceph: CephObserver, note: Note = () => {}): Promise<number> {
+  return steadily("the cluster is whole", isWhole, ceph, note);
+}
+
+/** The same, but the PGs may still recover. */
+export function allDaemonsRun(ceph: CephObserver, note: Note): Promise<number> {
+  return steadily("all daemons run", hasAllDaemons, ceph, note);
+}
+
+type Note = (missing: string) => void;
+type Goal = (moment: CephMoment) => boolean;
+
+async function steadily(what: string, goal: Goal, ceph: CephObserver, note: Note): Promise<number> {
   const check = async (since: number) => {
-    const missing = missingIn(ceph.since(since), await daemonPods()).join("; ");
+    const missing = missingIn(ceph.since(since), await daemonPods(), goal).join("; ");
     if (missing === "") return;
     note(missing);
     throw new Error(missing);
@@ -51,12 +60,12 @@ export async function whole(
     await check(since);
     return since;
   };
-  return eventually("the cluster is whole", attempt, { seconds: 600, everyMs: 2000 });
+  return eventually(what, attempt, { seconds: 600, everyMs: 2000 });
 }
 
-/** What keeps the cluster from being whole. */
-function missingIn(moments: readonly CephMoment[], pods: readonly Pod[]): string[] {
-  const cephServes = moments.length > 0 && moments.every(serves);
+/** What keeps the cluster from its goal. */
+function missingIn(moments: readonly CephMoment[], pods: readonly Pod[], goal: Goal): string[] {
+  const cephServes = moments.length > 0 && moments.every(goal);
   const missing = cephServes ? [] : [`Ceph had ${JSON.stringify(moments)}`];
   for (const [type, count] of Object.entries(daemonCounts)) {
     const own = pods.filter(({ metadata }) => metadata.labels?.["app"] === `rook-ceph-${type}`);
@@ -66,12 +75,14 @@ function missingIn(moments: readonly CephMoment[], pods: readonly Pod[]): string
   return missing;
 }
 
-const serves = (moment: CephMoment) =>
+const hasAllDaemons: Goal = (moment) =>
   moment.quorum === 3 &&
   moment.mgr &&
-  isClean(moment) &&
+  moment.osds === 3 &&
   moment.activeMdss.length === 1 &&
   moment.replayingMdss === 1;
+
+const isWhole: Goal = (moment) => hasAllDaemons(moment) && isClean(moment);
 
 const stays = ({ metadata, status }: Pod) =>
   metadata.deletionTimestamp === undefined &&

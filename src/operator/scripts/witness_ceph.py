@@ -7,7 +7,7 @@ import select
 import signal
 import socket
 from collections.abc import Callable, Collection
-from typing import Any, TypeVar
+from typing import IO, Any, TypeVar, Union
 
 import rados
 
@@ -130,7 +130,8 @@ def in_session(status: Json, work: Callable[[Session], Result], unless: Collecti
     os.close(writing)
     try:
         with open(reading, "rb") as pipe:
-            if pipe not in select.select([pipe, *unless], [], [])[0]:
+            awaited: list[Union[IO[bytes], socket.socket]] = [pipe, *unless]
+            if pipe not in select.select(awaited, [], [])[0]:
                 raise InterruptedError
             answer = pipe.read()
     finally:
